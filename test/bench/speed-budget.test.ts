@@ -3,8 +3,9 @@
  * If a change is worth its cost, or saves work, update the budget to the value in the failure message.
  */
 import { execFileSync } from 'node:child_process';
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
+import { beforeFirst } from '../support/before-first.ts';
 
 /** Simulated events, executed blocks of Orrery's code, and bytes allocated on the JavaScript heap. */
 const BUDGETS = {
@@ -30,13 +31,13 @@ const HEAP_FLAGS = ['--single-threaded-gc', '--min-semi-space-size=64', '--max-s
 
 let costs: typeof BUDGETS;
 
-beforeAll(() => {
+beforeFirst(() => {
   const args = [...NODE_FLAGS, ...V8_FLAGS, ...HEAP_FLAGS, 'test/bench/request-costs.mjs'];
   const env = { ...process.env, NODE_OPTIONS: '', NODE_V8_COVERAGE: '', NODE_DISABLE_COMPILE_CACHE: '1' };
   costs = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', env })) as typeof BUDGETS;
-}, 120_000);
+});
 
-describe.each(['design', 'actors', 'program'] as const)('the %s workload', (workload) => {
+describe.each(['design', 'actors', 'program'] as const)('the %s workload @slow', (workload) => {
   test.each(LIMITS)('keeps its budget of %s per request', (metric, least, most) => {
     expect(costs[workload][metric]).toBeLessThanOrEqual(most * BUDGETS[workload][metric]);
     expect(costs[workload][metric]).toBeGreaterThanOrEqual(least * BUDGETS[workload][metric]);

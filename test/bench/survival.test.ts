@@ -43,7 +43,7 @@ describe('the survival ledger', () => {
     expect(takenOver(entry, 'c1', 's1')).toEqual(sampled);
   });
 
-  test('a sample is repeatable, and differs for other schedules', () => {
+  test('a sample is repeatable, and differs for other schedules @slow', () => {
     const sample = sampleOf({ ...task, schedules: 2 });
     expect(sample).toMatch(/^[0-9a-f]{16}$/);
     expect(sampleOf({ ...task, schedules: 2 })).toBe(sample);

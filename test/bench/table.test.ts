@@ -169,7 +169,7 @@ describe('what the engine is measured against', () => {
     fc.constant('pop' as const),
   );
 
-  test('the reference loop runs events in the order of a sorted list, cancelled ones left out', () => {
+  test('the reference loop runs events in the order of a sorted list, cancelled ones left out @slow', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const typed = new TypedHeap(64);

@@ -47,7 +47,7 @@ test('a design’s explanation names the needed faults, and one of two that each
   expect(results[2].faults.filter(({ unneeded }) => unneeded)).toEqual([]);
 });
 
-test('a program’s write is lost at the crash of its store, or at the command that removes it @slow', () => {
+test('a program’s write is lost at the crash of its store, or at the command that removes it @slow @long', () => {
   const results = resultsOf({
     'app.mjs': `import { connect } from 'node:net';
       const socket = connect(6379, 'store').on('error', () => {});

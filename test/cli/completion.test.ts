@@ -132,11 +132,11 @@ describeIfPresent(BASH, 'in Bash', () => {
     return stdout.split('\n').filter((line) => line !== '');
   }
 
-  test('an option is completed', () => {
+  test('an option is completed @slow', () => {
     expect(replies('run', '--se')).toEqual(['--seed']);
   });
 
-  test('files are offered along with scenarios that have the same prefix', () => {
+  test('files are offered along with scenarios that have the same prefix @slow', () => {
     expect(replies('run', 'split-')).toEqual([...NAMES.filter((name) => name.startsWith('split-')), 'split-mine.ts']);
   });
 

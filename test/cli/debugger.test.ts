@@ -114,7 +114,7 @@ test('a replay stops before the failure, hits breakpoints in frozen time, and ke
   expect(await closed).toEqual({ status: 0, text: expect.stringContaining('replay: identical') });
 }, 120_000);
 
-test('--at chooses the stop, and a change that the debugger makes is reported @slow', async () => {
+test('--at chooses the stop, and a change that the debugger makes is reported @slow @long', async () => {
   const { attached, closed } = replay('--inspect', '--inspect-port', '0', '--at', '1.5s');
   const client = await attached();
   expect(await (await client.paused()).evaluate('$orrery.seconds')).toBeCloseTo(2, 1);

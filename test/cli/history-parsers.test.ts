@@ -63,7 +63,7 @@ describe('timestamps', () => {
   });
 });
 
-test('JSON objects parse the same as JSON Lines, as one array and across several lines', () => {
+test('JSON objects parse the same as JSON Lines, as one array and across several lines @slow', () => {
   const objects = fc.array(fc.dictionary(fc.string(), fc.jsonValue()), { minLength: 1, maxLength: 5 });
   fc.assert(
     fc.property(objects, (drawn) => {

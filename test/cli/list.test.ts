@@ -12,7 +12,7 @@ const listIn = (cwd: string, ...args: string[]): { status: number | null; stdout
   runOrrery(['list', ...args], { cwd });
 const list = (...args: string[]): ReturnType<typeof listIn> => listIn('.', '--bundled', ...args);
 
-test('shows an exact name first, with its question, explanation, fix and parameters', () => {
+test('shows an exact name first, with its question, explanation, fix and parameters @slow', () => {
   const { name, title, question, explanation } = bundledScenarios.find((one) => one.name === 'skewed-clock-update')!;
   const { status, stdout } = list('skewed-clock-update');
   expect(status).toBe(0);
@@ -21,13 +21,13 @@ test('shows an exact name first, with its question, explanation, fix and paramet
   expect(stdout).not.toContain('split-brain');
 });
 
-test.each(['quorum', 'write'])('the matches for %s fit on one screen', (word) => {
+test.each(['quorum', 'write'])('the matches for %s fit on one screen @slow', (word) => {
   const { stdout } = list(word);
   expect(stdout.split('\n').length).toBeLessThanOrEqual(24);
   expect(stdout).not.toContain('--param');
 });
 
-test('a topic is listed in full', () => {
+test('a topic is listed in full @slow', () => {
   const names = bundledScenarios.filter(({ tags }) => tags[0] === 'replication').map(({ name }) => name);
   expect(names.length).toBeGreaterThan(20);
   expect(list('replication').stdout.match(/^\S+/gm)).toEqual(expect.arrayContaining(names));

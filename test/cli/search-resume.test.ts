@@ -88,7 +88,7 @@ test('an extended search equals a longer one, with any number of workers @slow',
     });
 }, 120_000);
 
-test('a search of programs has a time limit, only confirms with --no-shrink, and resumes only the same code @slow', async () => {
+test('a search of programs has a time limit, only confirms with --no-shrink, and resumes only the same code @slow @long', async () => {
   write('app.cjs', APP);
   const line = 'app.ts --bail --no-shrink --jobs 1 --out app';
   const { err, file } = await search(line);
@@ -117,7 +117,7 @@ test.each([
   [['--seed', '1', '--order', 'pct'], '--order'],
   [['--seed', '1'], 'split-brain-1.checkpoint does not exist'],
   [['--seed', 'bad'], 'split-brain-bad.checkpoint: '],
-])('--resume with %j is rejected', async (args, message) => {
+])('--resume with %j is rejected @slow', async (args, message) => {
   write('split-brain-bad.checkpoint', '{}');
   const result = await attempt(['search', 'split-brain', '--resume', '--out', folder, ...args]);
   expect(result).toMatchObject({ code: 2, err: expect.stringContaining(message) });

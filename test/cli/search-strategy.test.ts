@@ -68,7 +68,7 @@ function search(name: string, ...more: string[]) {
   return { code: status, err: stderr, path, file, rerun: command.split(' ') };
 }
 
-test('a hang that only a fault triggers is a finding with the faults that the pilot run had chosen @slow', async () => {
+test('a hang that only a fault triggers is a finding with the faults that the pilot run had chosen @slow @long', async () => {
   const { code, file, rerun } = search(
     'hangs',
     '--strategy',

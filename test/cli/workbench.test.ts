@@ -17,7 +17,7 @@ async function orrery(...argv: string[]): Promise<{ code: ExitCode; out: string[
 const designsIn = (page: string): readonly { file: string; name: string; text: string }[] =>
   JSON.parse(/id="documents">(.*?)<\/script>/s.exec(readFileSync(page, 'utf8'))?.[1] ?? 'null');
 
-test('open writes one HTML file and prints its path', async () => {
+test('open writes one HTML file and prints its path @slow', async () => {
   const out = join(scratch, 'pages');
   const told = await orrery('open', 'examples/designs/retries.yaml', 'examples/designs/bookshop.yaml', '--out', out);
   expect(told).toEqual({ code: ExitCode.asExpected, out: [join(out, 'retries.html')], err: [] });

@@ -44,7 +44,7 @@ test(
 );
 
 test(
-  'drizzle-orm: migrates at start-up and runs transactions, under random faults',
+  'drizzle-orm: migrates at start-up and runs transactions, under random faults @long',
   () => deposits('drizzle'),
   TIMEOUT,
 );

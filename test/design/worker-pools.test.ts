@@ -18,7 +18,7 @@ function erlangC(servers, load) {
   return blocking / (1 - (load / servers) * (1 - blocking));
 }
 
-test('long jobs wait as in M/M/c @slow', () => {
+test('long jobs wait as in M/M/c @slow @long', () => {
   const waits = ['1', '2', '3', '4'].map((seed) => {
     const { metrics } = runDesign(pool(4, '15/min', 'exponential 10s', '8h'), { seed });
     return metrics.histograms.find(({ scope, name }) => scope === 'jobs' && name === 'queue.delay').summary.mean / 1e6;

@@ -34,7 +34,7 @@ describe('a sweep over load and fault length', () => {
   let shared;
   const swept = () => (shared ??= mapped(grid));
 
-  test('is stable below μ/2, vulnerable or metastable up to μ, and overloaded above it', () => {
+  test('is stable below μ/2, vulnerable or metastable up to μ, and overloaded above it @slow', () => {
     expect(swept().classes).toEqual(['stable', 'stable', 'vulnerable', 'metastable', 'overloaded', 'overloaded']);
     expect(swept().map.faultParams).toEqual(['faults.0.for']);
   });

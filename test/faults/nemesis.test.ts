@@ -108,7 +108,7 @@ function mostDown(planned: readonly Fault[], { nodes }: NemesisTopology): Map<st
 }
 
 describe('for any topology and profile', () => {
-  test('a generated schedule is valid, round-trips through JSON and respects its budget', () => {
+  test('a generated schedule is valid, round-trips through JSON and respects its budget @slow', () => {
     fc.assert(
       fc.property(topologies(), anyProfile, fc.nat(), (topology, profile, seed) => {
         const planned = draw(topology, profile.name, {}, seed);
@@ -131,7 +131,7 @@ describe('for any topology and profile', () => {
     );
   });
 
-  test('a restricted profile heals in time, has no permanent fault and keeps a majority of each role up', () => {
+  test('a restricted profile heals in time, has no permanent fault and keeps a majority of each role up @slow', () => {
     fc.assert(
       fc.property(topologies(), anyRestricted, fc.nat(), (topology, profile, seed) => {
         const planned = draw(topology, profile.name, {}, seed);
@@ -150,7 +150,7 @@ describe('for any topology and profile', () => {
     );
   });
 
-  test('limits on times, counts, families, roles and nodes are respected', () => {
+  test('limits on times, counts, families, roles and nodes are respected @slow', () => {
     const anyLimits = fc.record({
       quietBefore: fc.integer({ min: 0, max: 300 }).map((n) => ms(n)),
       quietAfter: fc.integer({ min: 0, max: 300 }).map((n) => ms(n)),

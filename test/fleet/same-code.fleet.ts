@@ -80,7 +80,7 @@ test('merge accepts only shards of the same code, from any folder @long', async 
   expect(await merge(same)).toEqual([2, expect.stringContaining('app.cjs')]);
 });
 
-test('experiments have the same results on a fleet', async () => {
+test('experiments have the same results on a fleet @long', async () => {
   const cwd = project({ 'lab.ts': SCRIPTED_EXPERIMENTS, 'app.cjs': 'setInterval(() => {}, 60_000);' });
   const search = async (...flags: string[]) => {
     const one = member(cwd, 'search', 'lab.ts', '--seed', 'x', '--schedules', '1', '--json', ...flags);

@@ -89,7 +89,7 @@ describe('a correct node', () => {
     expect(new Set(stderr(usual, /booted at (\d+)/)).size).toBe(5);
   });
 
-  test('gives the same digest for a seed, recorded or not, and a trace with decoded messages', async () => {
+  test('gives the same digest for a seed, recorded or not, and a trace with decoded messages @slow', async () => {
     const given = { ...BROADCAST, nemesis: ['partition'], nemesisInterval: 1 };
     const [plain, recorded] = [await simulate(given), await simulate(given, { record: true })];
     expect(plain.status).toBe('held');

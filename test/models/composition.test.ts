@@ -324,7 +324,7 @@ describe('in front of servers', () => {
     expect((outcomes[1] as number[])[0]).toBeGreaterThan(1_000);
   });
 
-  test('the load balancer retries a shed request on another server', () => {
+  test('the load balancer retries a shed request on another server @slow', () => {
     const { world, count } = service(['balancer'], 2);
     world.start();
     world.named('s1').cpu.slowdown = 20;
@@ -336,7 +336,7 @@ describe('in front of servers', () => {
     expect(count('ok') + count('fail') + count('info')).toBe(count('offered'));
   });
 
-  test('requests above the limit are rejected before they do work, and retries count against the limit', () => {
+  test('requests above the limit are rejected before they do work, and retries count against the limit @slow', () => {
     const { world, count } = service(['limiter', 'balancer'], 3);
     world.start();
     world.named('client').load.spikes.push({ factor: 4, effect: { count: 0 } });

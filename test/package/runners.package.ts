@@ -124,7 +124,7 @@ test('the command loads a scenario in CommonJS, and its report includes the simu
   expect(readFileSync(join(folder, 'orrery-report/mine-mine.html'), 'utf8')).toContain('id="engine"');
 });
 
-test('with Yarn Plug’n’Play, a run writes its report, and there is one engine', () => {
+test('with Yarn Plug’n’Play, a run writes its report, and there is one engine @long', () => {
   const registry = command(scratch, 'npm', 'config', 'get', 'registry').trim();
   const settings = { npmRegistryServer: registry, globalFolder: join(scratch, 'yarn-cache'), enableTelemetry: false };
   const folder = project('yarn', { 'yarn.lock': '', '.yarnrc.yml': settings, 'mixed.cjs': MIXED });

@@ -81,7 +81,7 @@ test('the accept line for a job names its route, and an entry of 0.5.0 for the w
   );
 }, 480_000);
 
-test('only bookkeeping is offered for the setting ignore @slow', async () => {
+test('only bookkeeping is offered for the setting ignore @slow @long', async () => {
   const { suspects } = await search('brokenDepot');
   expect(new Set(suspects.flatMap(({ ignore }) => ignore))).toEqual(new Set(['scales:busy']));
 }, 480_000);
@@ -93,7 +93,7 @@ test.each(['fixedDepot', 'brokenDepot'])(
   480_000,
 );
 
-test('a proof whose call has moved is undecided while the bug remains @slow', async () => {
+test('a proof whose call has moved is undecided while the bug remains @slow @long', async () => {
   const { proof } = (await search('brokenDepot')).failures.find(({ route }) => route === 'POST /docks');
   const { case: one, baseline } = proof.plan;
   const moved = {

@@ -26,7 +26,7 @@ async function resultOf(programs, more = '') {
 const verdictsOf = async (programs, more = '') => (await resultOf(programs, more)).verdicts;
 const gapsIn = (verdicts) => verdicts.flatMap(({ gap, witness }) => (gap === undefined ? [] : witness.nodes));
 
-test('a death from an unsupported feature is a gap, however its error ends the program', async () => {
+test('a death from an unsupported feature is a gap, however its error ends the program @slow', async () => {
   const dying = {
     starting: SPAWN,
     uncaught: later(SPAWN),

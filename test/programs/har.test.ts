@@ -370,7 +370,7 @@ test('integers above 2^53 keep their digits, whether they are recorded or captur
 });
 
 // A scan of the request for each field would take minutes.
-test('each row of a bulk request gets its own value', () => {
+test('each row of a bulk request gets its own value @slow', () => {
   const rows = Array.from({ length: 3000 }, (_, i) => ({ name: `row ${i}`, colour: 'red' }));
   expect(Object.keys(convert([entry('POST /imports', { rows })]).steps[0].set)).toHaveLength(3000);
 });

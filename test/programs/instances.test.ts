@@ -7,7 +7,7 @@ const FOLDER = 'test/programs/load';
 const script = (text) => ({ main: 'script.mjs', files: { 'script.mjs': text }, cwd: '.' });
 const api = { main: 'server.mjs', instances: 3 };
 
-test('HTTP requests of every kind reach every instance, over reused connections', async () => {
+test('HTTP requests of every kind reach every instance, over reused connections @slow', async () => {
   const { lines } = await simulate(FOLDER, 'setups.ts#instances');
   for (const instance of ['api-1', 'api-2']) {
     for (const path of ['/0', '/1'])

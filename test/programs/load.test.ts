@@ -24,7 +24,7 @@ test('an open loop drives a service over reused connections, and the reports sho
   expect((await run('steady')).digest).toBe(result.digest);
 }, 30_000);
 
-test('a killed server breaks the SLOs, and the recovery time is measured', async () => {
+test('a killed server breaks the SLOs, and the recovery time is measured @slow', async () => {
   const result = await run('steady', { duration: '9s', faults: [kill({ node: 'api', at: '4s', for: '1s' })] });
   expect(statusesOf(result)).toEqual(['violated', 'violated']);
   const failures = result.operations.filter(({ error }) => error === 'ECONNREFUSED');
@@ -35,7 +35,7 @@ test('a killed server breaks the SLOs, and the recovery time is measured', async
   expect(result.recovery).toMatchObject([{ client: 'users', status: 'recovered' }]);
 });
 
-test('a traffic spike multiplies the rate', async () => {
+test('a traffic spike multiplies the rate @slow', async () => {
   const { operations } = await run('steady', { faults: [trafficSpike({ at: '2s', for: '1s', factor: 4 })] });
   const during = (second) => operations.filter(({ invokedAt }) => Math.floor(invokedAt / 1e6) === second).length;
   expect(during(2)).toBeGreaterThan(2.5 * Math.max(during(1), during(3)));
@@ -72,7 +72,7 @@ test('statuses, timeouts and refused connections decide the outcome', async () =
   expect(endings(result, 'lost')).toEqual([['fail', 'ECONNREFUSED']]);
 });
 
-test('a weighted mix rotates through several targets', async () => {
+test('a weighted mix rotates through several targets @slow', async () => {
   const { lines } = await run('mixed');
   const count = (node, line) => lines(node).filter((one) => one.trim() === line).length;
   expect([count('api', 'connection'), count('other', 'connection')]).toEqual([100, 100]);

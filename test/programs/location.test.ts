@@ -13,7 +13,7 @@ const linesOf = async (folder, options = {}) =>
   (await simulate(folder, { a: { main: 'main.js', ...options } })).lines();
 const NAMED = 'module.exports = __filename;';
 
-test('a program sees /app, and its digest is the same in every folder', async () => {
+test('a program sees /app, and its digest is the same in every folder @slow', async () => {
   const files = {
     'main.js': `
       console.log(__filename, process.cwd(), process.argv[1], require.resolve('dep'), module.paths.join());

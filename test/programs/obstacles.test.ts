@@ -76,7 +76,7 @@ test('a schedule prepares the rows of the sequence file, unless prepareRows is f
   expect(writesOf(await explore('untouchedGuild'), true)).toEqual(byApi);
 }, 120_000);
 
-test('rate limits, slow reads, expiring tokens and an approval of accounts cost no write @slow', async () => {
+test('rate limits, slow reads, expiring tokens and an approval of accounts cost no write @slow @long', async () => {
   expect(writesOf(await explore('strictGuild'), true)).toEqual(writesOf(await explore('guild'), true));
   expect((await explore('strictGuild')).sessions[0].advice.join()).not.toContain('`think`');
   expect((await races('strictGuild', ['POST /tours/{id}/book']))[0].route).toBe('POST /tours/{id}/book');

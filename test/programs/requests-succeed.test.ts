@@ -53,7 +53,7 @@ test('routes keep words and versions, and their number is bounded', () => {
   expect(new Set(Array.from({ length: 100 }, (_, i) => nameOf(`/users/${'a'.repeat(i + 1)}`))).size).toBe(17);
 });
 
-test('bad options and unknown machines are rejected', async () => {
+test('bad options and unknown machines are rejected @slow', async () => {
   expect(() => requestsSucceed('users', { servers: 'api' })).toThrow(ConfigError);
   await expect(verdictsOf('', { server: 'apl' })).rejects.toThrow(/apl/);
 });

@@ -55,7 +55,7 @@ const seeded = () =>
     'app.js': command("'SELECT 2\\r\\nGET key'"),
   });
 
-test('a result is the same with a cold, warm, corrupt or unwritable cache @slow', () => {
+test('a result is the same with a cold, warm, corrupt or unwritable cache @slow @long', () => {
   const { folder, run, write, entries, writeTimes } = seeded();
   const cold = run();
   expect(cold[0].lines).toEqual(['a,json,false,x']);

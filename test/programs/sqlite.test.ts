@@ -65,7 +65,7 @@ test.each(['delete', 'wal'])(
   60_000,
 );
 
-test('with synchronous = NORMAL, a crash loses commits in the WAL but leaves the database intact', async () => {
+test('with synchronous = NORMAL, a crash loses commits in the WAL but leaves the database intact @slow', async () => {
   const starts = await startsOfLedger({ MODE: 'wal', SYNC: 'NORMAL' }, 1);
   expect(starts.some(({ found, acknowledged }) => found < acknowledged)).toBe(true);
   expect(starts.every(({ isWhole, integrity }) => isWhole && integrity === 'ok')).toBe(true);

@@ -65,14 +65,14 @@ const TRIVIAL = "always('trivial', () => true)";
 const notHeld = ({ verdicts }: RunResult): string[] =>
   verdicts.filter(({ status }) => status !== 'held').map(({ check }) => check);
 
-test('each program that dies during start-up makes the run undecided, and no other program does', async () => {
+test('each program that dies during start-up makes the run undecided, and no other program does @slow', async () => {
   const result = await runPrograms({ ...FAILING, ...STARTING }, TRIVIAL);
   expect(notHeld(result)).toEqual(Object.keys(FAILING).map((name) => `${name} starts`));
   expect(result).toMatchObject({ status: 'undecided', expectation: { met: false } });
   expect(result.verdicts.find(({ check }) => check === 'throws starts')?.message).toContain('no configuration');
 });
 
-test('a syntax error does not pass without checks, nor behind a fault at time 0', async () => {
+test('a syntax error does not pass without checks, nor behind a fault at time 0 @slow', async () => {
   const result = await runPrograms({ app: ['const = ;'] }, '', [crash({ node: 'app', at: 0, for: ms(100) })]);
   expect(notHeld(result)).toEqual(['app starts']);
   expect(result.expectation.met).toBe(false);

@@ -52,7 +52,7 @@ test('the pool of buffers does not depend on the certificates that earlier runs 
   expect(await lines()).toEqual(cold);
 }, 120_000);
 
-test('a pilot run with faults equals the plain run, and a retransmission is no step', async () => {
+test('a pilot run with faults equals the plain run, and a retransmission is no step @slow', async () => {
   const faults = [
     kill({ node: 'server', at: '3s', for: '10ms' }),
     clog({ from: ['client'], to: ['server'], at: '102ms', for: '1s' }),

@@ -118,7 +118,7 @@ describe('threads', () => {
     expect([await first(3), await first(4)]).toEqual(['lookup', 'flush']);
   });
 
-  test('stalls do not overload a long chain of calls', async () => {
+  test('stalls do not overload a long chain of calls @slow', async () => {
     const app = `
       for (let i = 0; i < 1000; i++) await promises.stat('.');
       console.log(performance.now() < 400);`;

@@ -39,7 +39,7 @@ test.each(['inferred', 'listed', 'guests'])(
   },
 );
 
-test('steps have their users in a random load and in a schedule', async () => {
+test('steps have their users in a random load and in a schedule @slow', async () => {
   const sequences = [{ load: 'users', route: 'steps', steps: [], from: 0, until: 5e6 }];
   expect(unreached(await run('random'))).not.toContain(SPONSOR);
   expect(unreached(await run('inferred', { sequences }))).not.toContain(SPONSOR);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import alea from 'seedrandom/lib/alea.js';
 import { generatorFor, keysFor, seedFor } from '../../sim/random/seed-key.ts';
 
-test('the keys are the first two values of the generator for that seed and name', () => {
+test('the keys are the first two values of the generator for that seed and name @slow', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (seed, name) => {
       const draw = generatorFor(seed, name);

@@ -226,7 +226,7 @@ describe('keys of pairs', () => {
     expect(first(few, 0, 1)).not.toBe(first(named('t', ['a', 'b']), 0, 1));
   });
 
-  test('the links of 300 numbered nodes have uniform, independent values', () => {
+  test('the links of 300 numbered nodes have uniform, independent values @slow', () => {
     const names = Array.from({ length: 300 }, (_, i) => `n${i + 1}`);
     const keys = named('seed', names);
     const column = (index: number): number[] =>

@@ -10,7 +10,7 @@ test.each(['etcd', 'raft store, election timeout: 5s', 'etcd, election timeout: 
   },
 );
 
-test('etcd replaces a killed leader after one to two election timeouts', () => {
+test('etcd replaces a killed leader after one to two election timeouts @slow', () => {
   const time = failoverOf('etcd', 'a');
   expect(time).toBeGreaterThan(ms(900));
   expect(time).toBeLessThan(ms(2_100));

@@ -78,7 +78,7 @@ describeInBrowser('the report of a custom scenario', (browser) => {
     expect(statSync(pageOf('seed')).size).toBeLessThan(statSync(pageOf('recorded')).size);
   });
 
-  test('shows the window around the violation, with a warning, if the run is too long to record in full', async () => {
+  test('shows the window around the violation, with a warning, if the run is too long to record in full @long', async () => {
     const long = ['-p', 'most=100000', '-p', 'last=140000'];
     orrery('run', 'own.ts', ...long, '--reporter', 'html', '--out', 'long');
     const name = readdirSync(join(folder, 'long')).find((file) => /^own-game.*\.html$/.test(file)) ?? '';

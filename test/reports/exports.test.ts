@@ -137,7 +137,7 @@ describe('OpenTelemetry spans', () => {
       ({ scopeSpans }) => scopeSpans.flatMap(({ spans }) => spans),
     );
 
-  test('include one span with a unique id for each operation and message', () => {
+  test('include one span with a unique id for each operation and message @slow', () => {
     const spans = spansOf(toy);
     expect(spans.length).toBe(toy.operations.length + countOf(toy, 'send'));
     expect(new Set(spans.map(({ spanId }) => spanId)).size).toBe(spans.length);
@@ -153,7 +153,7 @@ describe('OpenTelemetry spans', () => {
     expect(family.some(({ parentSpanId }) => parentSpanId === request?.spanId)).toBe(true);
   });
 
-  test('never end before they start, or start before their parent', () => {
+  test('never end before they start, or start before their parent @slow', () => {
     const spans = spansOf(recorded);
     const byId = new Map(spans.map((span) => [span.spanId, span]));
     for (const { startTimeUnixNano: start, endTimeUnixNano: end, parentSpanId } of spans) {

@@ -170,7 +170,7 @@ components:
   expect(mean(of(spans, 'api', KIND.server).filter(({ name }) => name === 'search'))).toBe(2000);
 });
 
-test('one-way messages belong to the request or the timer that caused them', () => {
+test('one-way messages belong to the request or the timer that caused them @slow', () => {
   const result = runWithSpans(designOf(splitBrainDesigns, 'split-brain'), {
     seed: 'split1',
     params: { think: '200ms' },
@@ -186,7 +186,7 @@ test('one-way messages belong to the request or the timer that caused them', () 
 describe('the start', () => {
   const result = runWithSpans(toyScenario, { seed: 'toy' });
 
-  test('moves every span and gives it another trace id', () => {
+  test('moves every span and gives it another trace id @slow', () => {
     const [usual] = spansIn(otlpSpans(result));
     const [later] = spansIn(otlpSpans(result, { start: new Date('2026-01-01T00:00:01Z') }));
     expect([later.start - usual.start, later.end - usual.end]).toEqual([1e6, 1e6]);
@@ -198,7 +198,7 @@ describe('the start', () => {
   });
 });
 
-test('a message has the row that it has in a recorded run', () => {
+test('a message has the row that it has in a recorded run @slow', () => {
   const rowsOf = (result) =>
     spansIn(otlpSpans(result))
       .filter(({ name, attributes }) => name === 'add' && attributes['peer.service'])

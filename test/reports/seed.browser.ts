@@ -3,6 +3,7 @@ import type { Page } from 'playwright-core';
 import { describeInBrowser } from '../support/browser.ts';
 import { named, PageFolder, saidAgain, visit } from './recorded-page.ts';
 import { accessibilityViolations } from './accessibility.ts';
+import { oneIn } from '../support/one-in.ts';
 
 /**
  * The size limit of a seed report, in bytes. Most of it is the simulator, which is largely the same for all scenarios.
@@ -43,7 +44,7 @@ describeInBrowser('a seed report', (browser) => {
     expect(shown[0]?.length).toBeGreaterThan(8);
   });
 
-  test.each(['raft-volatile-vote', 'split-brain'])(
+  oneIn(2, ['raft-volatile-vote', 'split-brain'])(
     'is also small with the large simulator of %s, and reproduces its digest',
     async (name) => {
       const { url, bytes } = folder.write(named(name), { kind: 'seed' });

@@ -43,7 +43,7 @@ test('a run under the old name differs only in the name', () => {
 });
 
 describe('a command', () => {
-  test('accepts every old name', async () => {
+  test('accepts every old name @slow', async () => {
     expect(await resolved(...SCENARIO_NAMES.keys())).toEqual([...SCENARIO_NAMES.keys()]);
   });
 

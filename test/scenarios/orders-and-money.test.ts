@@ -32,7 +32,7 @@ test('a broken way to notify billing is expected to fail @slow', () => {
   expect([status, expectation.met]).toEqual(['violated', true]);
 });
 
-test('without reports, more accounts give a higher transfer throughput', () => {
+test('without reports, more accounts give a higher transfer throughput @slow', () => {
   const [few, many] = [2, 128].map((accounts) => {
     const params = { accounts, mechanism: 'locks', clients: 10, reports: false };
     return run(designOf(readSkew, 'read-skew-isolated'), { seed: '1', params }).operations.filter(

@@ -167,12 +167,12 @@ test.each(['banana', 'blockchain', 'how to bake a banana cake'])('%s finds nothi
   expect(found(query)).toEqual([]);
 });
 
-test('every name and old name finds its scenario first @slow', () => {
+test('every name and old name finds its scenario first @slow @long', () => {
   const misses = listed.filter(({ name, aliases = [] }) => [name, ...aliases].some((one) => found(one)[0] !== name));
   expect(misses.map(({ name }) => name)).toEqual([]);
 });
 
-test('every entry of the vocabulary leads to a scenario @slow', () => {
+test('every entry of the vocabulary leads to a scenario @slow @long', () => {
   const terms = [...SYNONYMS.flat(), ...Object.values(RELATED).flat()];
   expect(terms.filter((term) => !search.find(term).some(({ missing }) => missing.length === 0))).toEqual([]);
 });

@@ -154,7 +154,7 @@ describe('a search of actors', () => {
     expect(summary.known!.entries.map(({ count }) => count)).toEqual([0, 0]);
   });
 
-  test('adds the counts of shards, and rejects shards with other entries', () => {
+  test('adds the counts of shards, and rejects shards with other entries @slow', () => {
     const known = [entry('crash on db')];
     const [even, odd] = [0, 1].map((from) => search(oneBug, { known, from, step: 2, count: 8 }));
     expect(mergeSummaries(even!, odd!).known).toEqual(search(oneBug, { known }).known);
@@ -363,7 +363,7 @@ describe('the file', () => {
     fc.assert(property, { seed: 70, numRuns: 100 });
   });
 
-  test('is either read or rejected with a ConfigError after any edit', () => {
+  test('is either read or rejected with a ConfigError after any edit @slow', () => {
     const property = fc.property(fc.nat(good.length), fc.nat(12), fc.string(), (at, length, inserted) => {
       try {
         for (const { reason } of parseKnownFile(good.slice(0, at) + inserted + good.slice(at + length), 'f').entries)

@@ -76,7 +76,7 @@ describe('identical states', () => {
     expect(exploreOrders(scenario, exhaustive(), { seed })).toMatchObject({ runs: 20, states: 19 });
   });
 
-  test('hide no violation', () => {
+  test('hide no violation @slow', () => {
     for (const scenario of [lostUpdate, alternation]) {
       const all = exploreOrders(scenario, exhaustive({ prune: false }), { seed });
       const pruned = exploreOrders(scenario, exhaustive(), { seed });
@@ -185,7 +185,7 @@ describe('a run', () => {
 });
 
 describe('exhaustive exploration', () => {
-  test('finds the lost update, and none with compare-and-set', () => {
+  test('finds the lost update, and none with compare-and-set @slow', () => {
     const naive = exploreOrders(lostUpdate, exhaustive(), { seed });
     expect(naive.findings).toMatchObject([
       { property: 'no update is lost', message: '2 updates were acknowledged, the value is 1' },
@@ -213,7 +213,7 @@ describe('exhaustive exploration', () => {
     expect(replay(quorumRegister, beyond).outcome).toBe('passes now');
   });
 
-  test('finds no inversion within two deviations if reads write back, and reports that it is incomplete @slow', () => {
+  test('finds no inversion within two deviations if reads write back, and reports that it is incomplete @slow @long', () => {
     const { violated, complete, ended, states } = exploreOrders(quorumRegister, exhaustive({ deviations: 2 }), {
       seed,
       params: { writeBack: true },
@@ -241,7 +241,7 @@ describe('exhaustive exploration', () => {
 });
 
 describe('random strategies', () => {
-  test('are deterministic, and differ with another seed', () => {
+  test('are deterministic, and differ with another seed @slow', () => {
     for (const strategy of [randomOrder({ runs: 20 }), pct({ runs: 20, depth: 3, steps: 7 })]) {
       const orders = (of: string): string =>
         JSON.stringify([...searchOrders(alternation, strategy, { seed: of })].map(({ order }) => order));

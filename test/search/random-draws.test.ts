@@ -80,7 +80,7 @@ describe('small draws', () => {
     }
   });
 
-  test.each([true, false])('pruning loses no combination of values and orders (at boot: %s)', (atBoot) => {
+  test.each([true, false])('pruning loses no combination of values and orders (at boot: %s) @slow', (atBoot) => {
     const { seen, options } = collector(['a', 'b', 'c']);
     explore(voting(({ self, random }) => self.id + random.int(2), { ...options, atBoot }));
     expect(seen.size).toBe(2 ** 3 * 6);
@@ -94,7 +94,7 @@ describe('small draws', () => {
     expect(seen.size).toBe(1);
   });
 
-  test.each(['1', '2', '3'])('a collision is found from seed %s, and its repro replays', (own) => {
+  test.each(['1', '2', '3'])('a collision is found from seed %s, and its repro replays @slow', (own) => {
     const isBad = (ballots) => new Set(ballots).size < ballots.length;
     const scenario = voting(({ random }) => random.int(5), { voters: ['a', 'b'], isBad });
     const { findings, complete, violated, runs } = explore(scenario, { seed: own });
@@ -106,7 +106,7 @@ describe('small draws', () => {
   });
 
   test.each([randomOrder({ runs: 100 }), pct({ runs: 100 })])(
-    '$name finds them on request, and shrinks',
+    '$name finds them on request, and shrinks @slow',
     (strategy) => {
       const draw = ({ self, random }) => ({ voter: self.id, noise: random.int(16), isRare: random.chance(1e-9) });
       const isBad = (ballots) => ballots.some(({ voter, isRare }) => voter === 'b' && isRare);

@@ -104,7 +104,7 @@ describe('a server at 75 % utilisation whose clients retry', () => {
     promises: ['latency: 90% within 1s'],
   });
 
-  test('ranks the fault from which it does not recover first, and keeps it metastable while shrinking', () => {
+  test('ranks the fault from which it does not recover first, and keeps it metastable while shrinking @slow', () => {
     const { found } = findingsOf(lines('14/s'), [[pause({ node: 'db', ...long })]]);
     expect(found).toMatchObject([{ way: 'not recovered', recovery: { status: 'not recovered' } }]);
     expect(found[0].singlePointOfFailure).toBeUndefined();

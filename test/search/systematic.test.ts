@@ -156,7 +156,7 @@ test.each([
   [{ syncs: true, rejectsOld: true }, []],
   [{ syncs: false, rejectsOld: true }, ['callee-crash']],
   [{ syncs: true, rejectsOld: false }, ['applied-late']],
-])('a store with %j fails in the ways %j, with every seed', (options, ways) => {
+])('a store with %j fails in the ways %j, with every seed @slow', (options, ways) => {
   for (const seed of 'abcd') {
     const [{ failures }] = search(register(options), { seed }).coverage.calls;
     const notHeld = Object.entries(failures).filter(([, { status }]) => status !== 'held');

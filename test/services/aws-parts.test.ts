@@ -19,7 +19,7 @@ const madeOf = (pieces, limits) => fc.array(fc.constantFrom(...pieces), limits).
 const bytes = fc.uint8Array({ minLength: 1 }).map((array) => Buffer.from(array));
 const SECOND = 1e6;
 
-test('XML keeps any text, and a truncated or too deep document is rejected', () => {
+test('XML keeps any text, and a truncated or too deep document is rejected @slow', () => {
   check(fc.string({ unit: 'binary' }), fc.nat(), (text, cut) => {
     const xml = formatXml('A', { B: [text, { C: text }] }, 'urn:a');
     expect(parseXml(xml).children).toMatchObject([{ text }, { children: [{ name: 'C', text }] }]);

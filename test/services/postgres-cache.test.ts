@@ -21,7 +21,7 @@ const TABLE = 'create table items (id serial, token uuid default gen_random_uuid
 const THREADS = { cold: 101, warm: 102, corrupt: 103 };
 
 withServer(
-  'a run is the same with a cold, warm or corrupt cache, and other migrations or host files are noticed @slow',
+  'a run is the same with a cold, warm or corrupt cache, and other migrations or host files are noticed @slow @long',
   async () => {
     const schema = (name) => `${TABLE} insert into items (name) values ('${name}')`;
     const home = project({});

@@ -125,7 +125,7 @@ withServer(
 );
 
 withServer(
-  'a missing table is no mistake if a fault has kept the application from creating it',
+  'a missing table is no mistake if a fault has kept the application from creating it @slow',
   async () => {
     const { verdicts } = await run('uncreated', { faults: [{ kind: 'crash', node: 'app', at: '0s' }] });
     expect(verdicts).toMatchObject([{ status: 'undecided', message: expect.stringContaining('"jobs"') }]);
@@ -193,7 +193,7 @@ withServer(
 );
 
 withServer(
-  'a full disk rejects inserts with PGlite too, and drops the connections in a repro of 0.3.0 @slow',
+  'a full disk rejects inserts with PGlite too, and drops the connections in a repro of 0.3.0 @slow @long',
   async () => {
     const faults = [{ kind: 'disk-full', node: 'db', at: '80ms', for: '200ms' }];
     expect((await run('growingEmbedded', { faults })).lines('app')).toEqual(['CREATE', '53100', 'SELECT', 'INSERT']);

@@ -150,7 +150,7 @@ test('functions survive a restart, and scripts do not', async () => {
   expect((await run('functions', [outage('crash', '1s')])).replies[1]).toMatch(/^3: :2 -NOSCRIPT/);
 });
 
-test('an endless script is a gap, and later runs see the same addresses and random numbers', async () => {
+test('an endless script is a gap, and later runs see the same addresses and random numbers @slow', async () => {
   const first = await run('addresses');
   expect((await run('endless')).verdicts[1].message).toContain('endless loop');
   expect(first.replies[0]).toMatch(/table: .* 0\.\d+ table: /);

@@ -88,7 +88,7 @@ test.each([
   expect(result.routeWarnings).toMatchObject([{ subject: 'POST /orders', message: expect.stringContaining(cause) }]);
 });
 
-test('the first drill interrupts each request between its commits, and spares transactions @slow', async () => {
+test('the first drill interrupts each request between its commits, and spares transactions @slow @long', async () => {
   const generated = { strategy: 'alternate', profile: 'mixed', index: 1, limits: { quietBefore: '5s' } };
   const split = await run('split orphans', { generated });
   expect(split.outcome.schedule.map(({ kind }) => kind)).toEqual(['connection-reset', 'connection-reset']);

@@ -37,7 +37,7 @@ function turned(value: unknown): unknown {
 }
 
 describe('the digest of a state', () => {
-  test('is equal exactly when the canonical JSON is', () => {
+  test('is equal exactly when the canonical JSON is @slow', () => {
     fc.assert(
       fc.property(state, state, (a, b) =>
         expect(digestOf(a) === digestOf(b)).toBe(canonicalJson(a) === canonicalJson(b)),

@@ -4,12 +4,13 @@ import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { runOrrery } from '../../support/command.ts';
 import { API, projects } from './project.ts';
+import { oneIn } from '../../support/one-in.ts';
 
 const project = projects();
 const orrery = (cwd, line) => runOrrery(line.split(' '), { cwd });
 const digestOf = ({ stdout }) => /\b[\da-f]{16}\b/.exec(stdout)[0];
 
-test('a Compose file has the digest of the scenario that init --from writes in another checkout @slow', () => {
+test('a Compose file has the digest of the scenario that init --from writes in another checkout @slow @long', () => {
   const files = { 'compose.override.yaml': 'x-orrery: { load: { users: 1, steps: [{ request: GET /a }] } }' };
   const [direct, other] = [orrery(project(files), 'run compose.yaml'), project(files)];
   expect(direct.status).toBe(0);
@@ -17,7 +18,7 @@ test('a Compose file has the digest of the scenario that init --from writes in a
   expect(digestOf(orrery(other, 'run test/compose.orrery.ts'))).toBe(digestOf(direct));
 }, 120_000);
 
-test.each([
+oneIn(3, [
   ['dies late', "setTimeout(() => { throw new Error('no licence'); }, 3000)", 'run', /no licence/],
   ['exits', String.raw`console.error('\x1b[33mMissing\x1b[0m KEY'); process.exit(2)`, 'search', /code 2: Missing KEY/],
   ['listens elsewhere', "require('http').createServer().listen(4321)", 'search', /4321/],

@@ -73,7 +73,7 @@ x-orrery:
   ]);
 }, 240_000);
 
-test('the rows that a program writes at each start are no effect of a request that crashed it @slow', () => {
+test('the rows that a program writes at each start are no effect of a request that crashed it @slow @long', () => {
   const { status, experiments } = search(
     project({
       'server.js': `const db = new (require('pg').Pool)({ host: 'db', user: 'postgres', password: 'test' });
@@ -110,7 +110,7 @@ test('spent coins, a time that is set once and a lost second line are findings, 
   );
 }, 120_000);
 
-test('a search that tested only the sign-up is undecided, and reports the real rejection and a crash @slow', () => {
+test('a search that tested only the sign-up is undecided, and reports the real rejection and a crash @slow @long', () => {
   const { status, experiments, coverage } = search(backend('express/only-sign-up'));
   expect([status, experiments.tested]).toEqual([3, ['POST /auth/register']]);
   const [{ routes, advice }] = coverage.sessions;

@@ -18,7 +18,7 @@ const run = (cwd) => runOrrery(['run', 'compose.yaml'], { cwd });
 
 const DOCUMENT = "{ openapi: '3.0.0', paths: { '/tea': { get: { responses: { 200: { description: 'ok' } } } } } }";
 
-test('the suggested settings fix a variable, a caught addon and the port, and the document is found @slow', () => {
+test('the suggested settings fix a variable, a caught addon and the port, and the document is found @slow @long', () => {
   const folder = project({
     'stub.js': '',
     'compose.yaml': API.replace('build:', 'env_file: .env, build:'),

@@ -10,13 +10,10 @@ const jsonOf = async (...words) => JSON.parse((await attempt([...words, '--json'
 
 const textOf = (name) => readFileSync(classicFile(name), 'utf8');
 
-test.each(listedClassics())(
-  '$name fits on a screen, and is the first result for its title',
-  async ({ name, title }) => {
-    expect(textOf(name).split('\n').length).toBeLessThan(30);
-    expect((await jsonOf('list', '--bundled', title)).scenarios[0].name).toBe(name);
-  },
-);
+oneIn(3, listedClassics())('$name fits on a screen, and is the first result for its title', async ({ name, title }) => {
+  expect(textOf(name).split('\n').length).toBeLessThan(30);
+  expect((await jsonOf('list', '--bundled', title)).scenarios[0].name).toBe(name);
+});
 
 oneIn(3, listedClassics())('$name fails as expected, and its fix passes without a warning @slow', async ({ name }) => {
   const fix = Object.entries(headerOf(textOf(name)).fix).flatMap((pair) => ['-p', pair.join('=')]);

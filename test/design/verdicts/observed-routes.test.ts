@@ -50,7 +50,7 @@ describe('writes', () => {
     },
   );
 
-  test('of workers without a queue are checked', () => {
+  test('of workers without a queue are checked @slow', () => {
     const parts = [shop('calls: other'), OTHER, ORDERS, 'cron: { type: workers, calls: orders }'];
     expect(statuses(runDesign(design(parts, DURABLE, DESTROY)))['writes (orders)']).toBe('violated');
   });

@@ -188,7 +188,7 @@ describe('recovery', () => {
   });
 });
 
-test('a store behind jobs that all fail is not excused by a dead-letter queue', () => {
+test('a store behind jobs that all fail is not excused by a dead-letter queue @slow', () => {
   const parts = [
     ...queued('calls: relay').with(1, 'tasks: { type: queue, dead letter queue: failed }'),
     'failed: { type: queue }',

@@ -66,7 +66,7 @@ test('goodput has not recovered while a backlog of requests grows', () => {
   expect(runDesign(slowed('6x')).status).not.toBe('held');
 });
 
-test('a late fault neither hides an overload nor looks like one', () => {
+test('a late fault neither hides an overload nor looks like one @slow', () => {
   const rest = 'faults: [{ slow: w, by: 2x, at: 16s, for: 1s }]\nchecks: { queue delay: p99 < 15s }';
   const components = ['front: { type: queue }', 'w: { type: workers, queue: front, service time: 20ms }'];
   const at = (rate) => runDesign(design(rate, components, rest, '20s')).status;

@@ -30,7 +30,7 @@ describe('reads behind a cache that writes bypass', () => {
   });
 });
 
-test('the writes that a replica lacks at the end are counted', () => {
+test('the writes that a replica lacks at the end are counted @slow', () => {
   const text = (end) =>
     design(['api: { type: kv store, replicas: 2 }'], {
       faults: `{ partition partial: [[api.1, api.3]], at: 2s${end} }`,

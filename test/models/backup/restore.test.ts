@@ -115,7 +115,7 @@ describe('a standby', () => {
     };
   };
 
-  test('recovers faster the hotter it is', () => {
+  test('recovers faster the hotter it is @slow', () => {
     const [hot, warm, cold] = [withStandby('hot'), withStandby('warm'), withStandby('cold')];
     expect(hot.away).toBeLessThan(warm.away);
     expect(warm.away).toBeLessThan(cold.away);

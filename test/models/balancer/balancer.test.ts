@@ -469,7 +469,7 @@ describe('session affinity', () => {
   });
 });
 
-test('least connections, health checks, slow start and a stick table give the same run with tracing', () => {
+test('least connections, health checks, slow start and a stick table give the same run with tracing @slow', () => {
   const digests = [undefined, new Trace({})].map((trace) => {
     const world = new World({ seed: 'recorded', trace });
     const backends = Array.from({ length: 4 }, (_, i) => world.node(`s${i + 1}`, serverNode({ serviceTime: '5ms' })));

@@ -148,7 +148,7 @@ describe('active-passive with VRRP', () => {
     );
   });
 
-  test('gives the same run with tracing', () => {
+  test('gives the same run with tracing @slow', () => {
     const digests = [undefined, new Trace({})].map((trace) => {
       const one = pair({}, 'recorded', trace);
       drive(one.world, s(2));

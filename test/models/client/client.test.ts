@@ -340,7 +340,7 @@ describe('the retry budget', () => {
     );
   });
 
-  test('[S4] attempts and success without a budget: (1 − pⁿ) / (1 − p) and 1 − pⁿ', () => {
+  test('[S4] attempts and success without a budget: (1 − pⁿ) / (1 − p) and 1 − pⁿ @slow', () => {
     for (const [p, n, attempts, success] of [
       [0.5, 3, 1.75, 0.875],
       [0.1, 3, 1.11, 0.999],

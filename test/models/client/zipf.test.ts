@@ -25,7 +25,7 @@ test.each([0, 0.9, 1, 1.2])('a billion keys with exponent %d follow the distribu
   expect([sampleAt(0), sampleAt(1 - 2 ** -53)]).toEqual([0, 1e9 - 1]);
 });
 
-test.each([0, 0.5, 0.99, 1.3, 4])('the sums for α = %d are exactly those of a plain loop', (alpha) => {
+test.each([0, 0.5, 0.99, 1.3, 4])('the sums for α = %d are exactly those of a plain loop @slow', (alpha) => {
   const count = 200_003;
   const weights = new CumulativeWeights(count, alpha);
   let sum = 0;

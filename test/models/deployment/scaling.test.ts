@@ -65,7 +65,7 @@ describe('a server with more workers', () => {
     }
   });
 
-  test('peaks at √((1 − σ) / κ) workers', () => {
+  test('peaks at √((1 − σ) / κ) workers @slow', () => {
     const scalability = { contention: 0.05, coherence: 0.005 };
     const done = [10, 14, 20, 32].map((n) => throughput(n, scalability));
     expect(done[1]).toBeGreaterThan(done[0] as number);

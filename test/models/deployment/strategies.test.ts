@@ -164,7 +164,7 @@ describe('a stepped canary', () => {
     return [release.count('old'), release.count('new'), release.stage()];
   };
 
-  test('is rolled back when too many measurements fail', () => {
+  test('is rolled back when too many measurements fail @slow', () => {
     expect(judged(0.3)).toEqual([10, 0, 'taken back']);
     expect(judged(0)).toEqual([0, 10, 'done']);
   });

@@ -64,7 +64,7 @@ describe('[S7] Kafka’s own examples: two consumers, two topics of three partit
 });
 
 describe.each(ASSIGNORS.map((assignor) => ({ name: assignor.name, assignor })))('$name', ({ assignor }) => {
-  test('gives each subscribed partition to exactly one of its subscribers, whatever the order of the members', () => {
+  test('gives each subscribed partition to exactly one of its subscribers, whatever the order of the members @slow', () => {
     fc.assert(
       fc.property(members, counts, (group, topics) => {
         const assignment = assignor.assign(group, topics);

@@ -389,7 +389,7 @@ describe('subscriptions', () => {
   });
 });
 
-test('a deposed leader does not make a consumer rewind and reprocess messages', () => {
+test('a deposed leader does not make a consumer rewind and reprocess messages @slow', () => {
   // b2 never learns that it was deposed. Publishing stops at 13 s, and the idle consumers refresh their metadata.
   const all = ['store', 'b1', 'b3', 'controller', 'p1', 'billing2'];
   const { operations } = run(rebalanceIdempotent, {

@@ -275,28 +275,31 @@ describe('under any faults that heal', () => {
     ['mesh', mergedSet()],
     ['ring', siblings()],
     ['mesh', lwwValues()],
-  ] as const)('%s: replicas that received the same edits have the same state, and all converge', (topology, policy) => {
-    const { play } = group({ policy, options: { topology }, edits: 15 });
-    const shape = { nodes: NAMES, clients: ['c1', 'c2', 'c3'], before: s(5) };
-    fc.assert(
-      fc.property(faultsFor(shape), fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
-        const { result, states } = play(faults, seed);
-        // A failed disk stops edits but not replication. A crash loop or a frozen clock may leave work unfinished at
-        // the end.
-        expect(
-          failures(result).filter((line) => !line.includes('the run ended') && !line.includes('still open')),
-        ).toEqual([]);
-        const sets = states.map((state) => valueAt(policy, state));
-        if (topology === 'mesh' && policy.name === 'merged set') {
-          const acknowledged = result.operations.filter(({ outcome }) => outcome === 'ok').map(({ input }) => input);
-          expect(sets[0] ?? []).toEqual(expect.arrayContaining(acknowledged));
-        }
-      }),
-      { numRuns: 8 },
-    );
-  });
+  ] as const)(
+    '%s: replicas that received the same edits have the same state, and all converge @slow',
+    (topology, policy) => {
+      const { play } = group({ policy, options: { topology }, edits: 15 });
+      const shape = { nodes: NAMES, clients: ['c1', 'c2', 'c3'], before: s(5) };
+      fc.assert(
+        fc.property(faultsFor(shape), fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
+          const { result, states } = play(faults, seed);
+          // A failed disk stops edits but not replication. A crash loop or a frozen clock may leave work unfinished at
+          // the end.
+          expect(
+            failures(result).filter((line) => !line.includes('the run ended') && !line.includes('still open')),
+          ).toEqual([]);
+          const sets = states.map((state) => valueAt(policy, state));
+          if (topology === 'mesh' && policy.name === 'merged set') {
+            const acknowledged = result.operations.filter(({ outcome }) => outcome === 'ok').map(({ input }) => input);
+            expect(sets[0] ?? []).toEqual(expect.arrayContaining(acknowledged));
+          }
+        }),
+        { numRuns: 8 },
+      );
+    },
+  );
 
-  test('has the same digest with and without recording', () => {
+  test('has the same digest with and without recording @slow', () => {
     for (const policy of [mergedSet(), siblings(), lwwValues()]) {
       const { play } = group({ policy, edits: 6 });
       expect(play([CUT], 'paths', true).result.digest).toBe(play([CUT], 'paths').result.digest);

@@ -372,7 +372,7 @@ describe('a queue with producers and consumers', () => {
     },
   );
 
-  test('at most once: no schedule causes duplicate processing, and without faults every message is processed', () => {
+  test('at most once: no schedule causes duplicate processing, and without faults every message is processed @slow', () => {
     const scenario = queueScenario({ delivery: 'at-most-once' });
     const processed = (options: Parameters<typeof run>[1]): readonly unknown[] =>
       run(scenario, options).operations.flatMap(({ f, outcome, input }) =>
@@ -415,7 +415,7 @@ describe('a queue with producers and consumers', () => {
     expect(flushed('group')).toBeGreaterThan(flushed('always') * 3);
   });
 
-  test('a consumer that is slower than the visibility timeout causes duplicate processing', () => {
+  test('a consumer that is slower than the visibility timeout causes duplicate processing @slow', () => {
     const slow = queueScenario({ visibilityTimeout: '20ms' }, { work: constant(ms(30)), concurrency: 4 }, true);
     expect(verdict(slow, { seed: 'slow' })).toMatchObject({
       status: 'violated',

@@ -88,7 +88,7 @@ describe.each(ORDERS.map((order) => [['client', ...order, 'store'].join(' → ')
       expect(latency.quantile(0.5)).toBeLessThan(1.01 * latency.min);
     });
 
-    test('every operation ends once and nothing leaks when the store crashes', () => {
+    test('every operation ends once and nothing leaks when the store crashes @slow', () => {
       const hexes = [undefined, new Trace({})].map((trace) => {
         const world = chain(order, 'crash', trace);
         drive(world, s(1));

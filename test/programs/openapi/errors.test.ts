@@ -256,7 +256,7 @@ test('the rejected fields are spelled as in the request, and are the suspects if
   expect(rejectedFields('Bad Request', sent())).toEqual([]);
 });
 
-test('a damaged response of any format is read without an exception', () => {
+test('a damaged response of any format is read without an exception @slow', () => {
   const bodies = Object.values(CASES).flatMap((cases) => cases.map(([body]) => JSON.stringify(body)));
   const junk = fc.constantFrom(null, 7, '', '(', [], [[]], {}, { toString: 1 }, [{ toString: 1 }]);
   fc.assert(

@@ -206,7 +206,7 @@ describe('weak isolation of registers', () => {
   }
   const [r, w] = ['r', 'w'].map((f) => (key, value) => [f, key, value]);
 
-  test('is decided for a history that is too long to search', () => {
+  test('is decided for a history that is too long to search @slow', () => {
     const { verdicts } = drive('txn-rw-register', txnServer('isolated nodes'), { consistencyModels, count: 6000 });
     expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
   });

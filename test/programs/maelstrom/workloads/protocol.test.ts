@@ -21,7 +21,7 @@ const { json } = fc.letrec((tie) => ({
   ),
 }));
 
-test('every value survives formatting and parsing', () => {
+test('every value survives formatting and parsing @slow', () => {
   fc.assert(
     fc.property(json, (value) => {
       expect(parseJson(formatJson(value))).toEqual(value);
