@@ -38,10 +38,10 @@ import {
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { CALL_READ_FROM } from '../framework/replication.ts';
 import { fallbackCallee, isStandby, resolvedCalls } from '../framework/resolved-calls.ts';
-import { INSTANCES } from '../framework/standard-fields.ts';
+import { INSTANCES, instancesOf } from '../framework/standard-fields.ts';
 import { noEffectIf, pathToCall, type Inconsistency } from '../framework/validation.ts';
 import { isBuiltIn } from '../language/component-types.ts';
-import { hasOneBackend, ONE_BACKEND, settingOf, takesLock } from './ineffective-fields.ts';
+import { connectionLimitOf, hasOneBackend, ONE_BACKEND, settingOf, takesLock } from './ineffective-fields.ts';
 
 type Components = ReadonlyMap<string, Component>;
 
@@ -120,9 +120,20 @@ function losesDeadline(use: Use, option: Field): boolean {
 const LOST_DEADLINE =
   'reads lose their deadline at a CDN, which fetches with its own `timeout`; set it on the calls of the origin too';
 
+/** Returns whether one connection for each instance of the caller may help to exhaust those of the callee. */
+function competesForConnections({ caller, callee, all }: Use): boolean {
+  const limit = connectionLimitOf(callee);
+  if (limit === Infinity) return false;
+  const callers = [...all.values()].filter(({ calls }) => calls.some(({ to }) => to === callee.name));
+  return callers.length > 1 || instancesOf(caller) >= limit || settingOf(caller, 'autoscale') !== undefined;
+}
+
 /** A consumer with one thread waits for each call, unless the options of its calls make them overlap. */
-function lacksConcurrency({ call, caller, calls }: Use, option: Field): boolean {
+function lacksConcurrency(use: Use, option: Field): boolean {
+  const { call, caller, calls } = use;
   if (!FOR_OVERLAPPING_CALLS.includes(option) || valueOf(call, option) === option.fallback) return false;
+  // A pool also keeps its idle connection open, which counts towards the callee's limit.
+  if (option === POOL && competesForConnections(use)) return false;
   const isProcessor = caller.type.key === types.LOG_PROCESSOR.key;
   if (!isProcessor && caller.type !== types.WORKERS) return false;
   const threads = settingOf(caller, 'concurrency') ?? (isProcessor ? settingOf(caller, 'cores') : undefined) ?? 1;

@@ -36,6 +36,12 @@ const fieldOf = ({ type }: Component, name: string): Field | undefined => findTe
 export const settingOf = (component: Component, name: string): unknown =>
   component.values[fieldOf(component, name)?.key ?? name];
 
+/** Returns the number of connections that a component accepts. */
+export function connectionLimitOf(component: Component): number {
+  const setting = fieldOf(component, 'max connections');
+  return ((setting && valueOf(component, setting)) ?? Infinity) as number;
+}
+
 const lacks =
   (...names: readonly string[]) =>
   (component: Component): boolean =>

@@ -6,7 +6,6 @@ import { INBOX } from '../components/workers.ts';
 import type { CallDesign, Design } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
 import { isDisabled } from '../core/special-values.ts';
-import { findTerm } from '../core/terms.ts';
 import { CALL_AS, CALL_ENDPOINT, POOL, UPDATE } from '../framework/call-fields.ts';
 import { CALL_FOR, withoutIgnoredOptions } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
@@ -15,6 +14,7 @@ import { callsFor, consumedBy, Routes, sendsCommands } from '../framework/routes
 import { instancesOf, REGION, ZONES } from '../framework/standard-fields.ts';
 import { pathTo, pathToCall, type Inconsistency } from '../framework/validation.ts';
 import { isBuiltIn } from '../language/component-types.ts';
+import { connectionLimitOf } from './ineffective-fields.ts';
 
 type Components = ReadonlyMap<string, Component>;
 
@@ -102,8 +102,7 @@ function competingWorkers(queue: Component, routes: Routes): Inconsistency | [] 
 }
 
 function oversizedPools(store: Component, all: Components): Inconsistency | [] {
-  const setting = findTerm(store.type.fields, 'max connections');
-  const limit = ((setting && valueOf(store, setting)) ?? Infinity) as number;
+  const limit = connectionLimitOf(store);
   const poolOf = ({ calls }: Component): number =>
     Math.max(0, ...calls.map((call) => (call.to === store.name && valueOf(call, POOL)) || 0));
   const total = sum([...all.values()].map((one) => instancesOf(one) * poolOf(one)));

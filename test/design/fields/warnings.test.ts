@@ -83,3 +83,23 @@ components:
     expect(warnings.some(({ path }) => path.startsWith('components.it.calls.api.'))).toBe(isWarned);
   });
 });
+
+test.each([
+  ['sql database', 'instances: 2', '', true],
+  ['sql database', 'instances: 200', '', false],
+  ['sql database', 'autoscale: { max: 200, queue depth: 5 }', '', false],
+  ['sql database', '', 'others: { type: clients, rate: 5/s, calls: db }', false],
+  ['kv store, max connections: 1', 'instances: 2', '', false],
+  ['kv store', 'instances: 200', '', true],
+])('a pool for one thread in front of a %s, with { %s%s }, has a warning: %s', (store, size, others, isWarned) => {
+  const text = `question: x
+components:
+  users: { type: clients, rate: 5/s, calls: jobs }
+  jobs: { type: queue }
+  it: { type: workers, queue: jobs, calls: { db: { pool: 1 } }, ${size} }
+  db: { type: ${store} }
+  ${others}`;
+  const { problems, warnings } = parseDesign(text, 'design');
+  expect(problems).toEqual([]);
+  expect(warnings.some(({ path }) => path === 'components.it.calls.db.pool')).toBe(isWarned);
+});
