@@ -121,6 +121,10 @@ function backlogOf(owner: ResourceOwner, load: TimeSpan): ResourceGroup {
 
 const rejectsMany = ({ summary, requests }: ResourceGroup): boolean => summary.rejected > MIN_REJECTED * requests;
 
+/** A pool or a bulkhead with a place for each of its caller's threads is full whenever they are, but limits nothing. */
+const admitsAllCalls = ({ summary: { callee, wait, rejected } }: ResourceGroup): boolean =>
+  callee !== undefined && rejected === 0 && wait?.maxUs === 0;
+
 class CauseAnalysis {
   readonly #groups: readonly ResourceGroup[];
   readonly #encloses: Nesting;
@@ -162,6 +166,7 @@ class CauseAnalysis {
 
   /** Returns whether an instance of `cause` was full while `symptom` did most of its harm. */
   #explains(cause: ResourceGroup, symptom: ResourceGroup): boolean {
+    if (admitsAllCalls(cause)) return false;
     const { harm } = this.timeline(symptom);
     const weights = sum(harm) > 0 ? harm : this.#windows.map(durationOf);
     const coincides = (isFull: readonly boolean[]): boolean =>

@@ -38,6 +38,22 @@ test('the pool of the pool exhaustion incident is saturated while the third part
   expect(bottleneck?.wait?.meanUs).toBeGreaterThan(ms(100));
 });
 
+test.each([
+  ['pool: 1', 1, 'concurrency'],
+  ['pool: 3', 3, 'concurrency'],
+  ['bulkhead: 3', 3, 'concurrency'],
+  ['pool: 2', 3, 'pool'],
+])('workers with { %s } and %i threads are limited by their %s', (limit, threads, resource) => {
+  const bottleneck = bottleneckOf(`front: { type: queue }, db: { type: postgres, cores: 16, service time: 100ms },
+    work: { type: workers, queue: front, concurrency: ${threads}, calls: { db: { ${limit} } } }`);
+  expect(bottleneck).toMatchObject({ component: 'work', resource, saturated: true });
+});
+
+test('a server with a connection for each thread is limited by its threads', () => {
+  const bottleneck = bottleneckOf(pooled(3, 'cores: 32, service time: 75ms', 'threads: 3,'));
+  expect(bottleneck).toMatchObject({ component: 'front', resource: 'threads', saturated: true });
+});
+
 test('workers with an inbox report their busy slots', () => {
   const bottleneck = bottleneckOf(`front: { type: queue }, db: { type: postgres },
     biller: { type: workers, queue: front, concurrency: 8, latency: 100ms, inbox: yes, calls: db }`);
