@@ -1,5 +1,5 @@
 /** Each classic design fails as it says, is fixed by its variant, and is found by its title. */
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { classicFile, listedClassics } from '../../../cli/load/classic-designs.ts';
 import { headerOf } from '../../../reports/workbench/design-header.ts';
