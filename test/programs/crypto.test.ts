@@ -77,7 +77,7 @@ describe('randomised operations', () => {
   });
 });
 
-test('callbacks stay on their machine and keep their async context, as in Node @slow', async () => {
+test('callbacks stay on their machine and keep their async context, as in Node', async () => {
   const lines = await linesOf('callbacks.cjs');
   expect(lines).toHaveLength(15);
   expect(lines).toEqual(await inPlainNode(`${FOLDER}/callbacks.cjs`));

@@ -33,7 +33,7 @@ const NOTHING = { crashKeeps: 'nothing' };
 
 // Other systems than Linux report other errors.
 describeIfPresent('/proc/self', 'fs, compared with Linux,', () => {
-  test('gives the same results as in plain Node @slow', async () => {
+  test('gives the same results as in plain Node', async () => {
     const { lines } = await simulate(FOLDER, { box: { main: 'everyday.mjs' } });
     expect(lines()).toEqual(await inPlainNode(`${FOLDER}/everyday.mjs`));
     expect(lines().at(-1)).toBe('removed: true');
@@ -65,7 +65,7 @@ describe('fs', () => {
     expect(b.first.filter((value) => a.first.includes(value))).toEqual([]);
   });
 
-  test('appends without copying the file @slow', async () => {
+  test('appends without copying the file', async () => {
     // A copy of this file would not fit into memory.
     const { files } = await perform(({ fs }) => {
       fs.writeFileSync('log', '');

@@ -18,7 +18,7 @@ const project = temporaryProjects();
 const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 const runCode = (code) => simulate(project({ 'main.mjs': code }), { app: { main: 'main.mjs' } });
 
-test('the running Node has no unknown module, and no unknown member in a replaced binding @slow', () => {
+test('the running Node has no unknown module, and no unknown member in a replaced binding', () => {
   const hooks = new URL('../runner/register.mjs', import.meta.url).href;
   const args = [...NODE_FLAGS, '--import', hooks, pathOf('node-versions/list-bindings.ts')];
   const found = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
@@ -112,7 +112,7 @@ describe('on an untested major version', () => {
   }
   const PROGRAM = "machines(world, { app: { main: 'main.js' } })";
 
-  test('a program is rejected with advice @slow', () =>
+  test('a program is rejected with advice', () =>
     expect(runOnNode99(PROGRAM)).toEqual({
       status: 2,
       output: expect.stringMatching(/99\.1\.0.*ORRERY_ALLOW_UNTESTED_NODE/s),

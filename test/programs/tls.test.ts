@@ -122,7 +122,7 @@ describe("the machine's clock", () => {
 describe("the machine's environment", () => {
   const untrusted = 'UNABLE_TO_VERIFY_LEAF_SIGNATURE UNABLE_TO_VERIFY_LEAF_SIGNATURE';
 
-  test('NODE_EXTRA_CA_CERTS and NODE_TLS_REJECT_UNAUTHORIZED apply to their own machine only @slow', async () => {
+  test('NODE_EXTRA_CA_CERTS and NODE_TLS_REJECT_UNAUTHORIZED apply to their own machine only', async () => {
     const client = (env, files) => ({ main: 'client.mjs', env, files });
     const { lines } = await simulate(FOLDER, {
       api: program('server', other.issue('api')),
