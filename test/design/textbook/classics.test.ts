@@ -1,5 +1,5 @@
 /** Each classic design fails as it says, is fixed by its variant, and is found by its title. */
-import { expect } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { classicFile, listedClassics } from '../../../cli/load/classic-designs.ts';
 import { headerOf } from '../../../reports/workbench/design-header.ts';
@@ -10,10 +10,13 @@ const jsonOf = async (...words) => JSON.parse((await attempt([...words, '--json'
 
 const textOf = (name) => readFileSync(classicFile(name), 'utf8');
 
-oneIn(3, listedClassics())('$name fits on a screen, and is the first result for its title', async ({ name, title }) => {
-  expect(textOf(name).split('\n').length).toBeLessThan(30);
-  expect((await jsonOf('list', '--bundled', title)).scenarios[0].name).toBe(name);
-});
+test.each(listedClassics())(
+  '$name fits on a screen, and is the first result for its title',
+  async ({ name, title }) => {
+    expect(textOf(name).split('\n').length).toBeLessThan(30);
+    expect((await jsonOf('list', '--bundled', title)).scenarios[0].name).toBe(name);
+  },
+);
 
 oneIn(3, listedClassics())('$name fails as expected, and its fix passes without a warning @slow', async ({ name }) => {
   const fix = Object.entries(headerOf(textOf(name)).fix).flatMap((pair) => ['-p', pair.join('=')]);
