@@ -144,6 +144,7 @@ export class Network {
     this.salt0 = mix(this.salt0 ^ mix(salt + 1));
     this.salt1 = mix(this.salt1 ^ mix(~salt));
     for (const link of this.links) link.redraw(salt, seed);
+    this.variedTiming?.redraw(seed);
   }
 
   /** The number of links that have carried a message. */

@@ -421,9 +421,6 @@ export class Node {
     for (const { draws } of this.pointsUsed?.active ?? []) draws.redraw(salt);
     this.diskUnit?.redraw(salt);
     for (const slow of this.sluggish) for (const sender of this.world.nodes) slow.drawsFor(sender).redraw(salt);
-    for (const { random } of this.brownouts) random.redraw(salt);
-    for (const { random } of this.releaseUnit?.errorInjections ?? []) random.redraw(salt);
-    for (const { random } of this.loadFaults?.hotKeys ?? []) random.redraw(salt);
   }
 
   /** Recomputes `prompt` after a change of lifecycle or of faults. */

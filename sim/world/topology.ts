@@ -170,7 +170,13 @@ export class Topology {
 
   set(options: NetworkOptions): void {
     checkNetwork(options);
-    this.options = { ...this.options, ...options };
+    const earlier = this.options;
+    this.options = { ...earlier, ...options };
+    if (this.behaviour > Behaviour.v0_6) {
+      const betweenZones = { ...earlier.betweenZones, ...options.betweenZones };
+      const betweenRegions = { ...earlier.betweenRegions, ...options.betweenRegions };
+      this.options = { ...this.options, betweenZones, betweenRegions };
+    }
     if (options.regions !== undefined) this.regions.push([...options.regions]);
     for (const pair of options.pairs ?? []) {
       const key = `${pair.from.index}>${pair.to.index}`;

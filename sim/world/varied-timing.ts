@@ -15,7 +15,7 @@ const BURST_CHANCE = 0.4;
 const MAX_ADVANCE: Micros = 500_000;
 
 export class VariedTiming {
-  private readonly seed: string;
+  private seed: string;
   /** The probability of a late read. Some races need one among punctual reads, and others need many. */
   private readonly lateChance: number;
   private readonly streams = new Map<string, RandomStream>();
@@ -40,6 +40,12 @@ export class VariedTiming {
   /** Returns whether this load generator sends its next request now, although it is due after `wait`. */
   joinsBurst(machine: string, wait: Micros): boolean {
     return this.streamOf(machine).chance(BURST_CHANCE) && wait <= MAX_ADVANCE;
+  }
+
+  /** Reseeds all later delays and bursts. The probability of a late read stays the same. */
+  redraw(seed: string): void {
+    this.seed = seed;
+    this.streams.clear();
   }
 
   private streamOf(machine: string): RandomStream {

@@ -63,6 +63,8 @@ const LONGEST_NAME = 100;
 export class World {
   /** The seed of generators that are created from now on. `redraw` changes it. */
   seed: string;
+  /** @internal The random streams of faults, which `redraw` reseeds. */
+  readonly faultStreams: RandomStream[] = [];
   /** @internal What the seed of the run states. */
   conditions: RunConditions = conditionsOf('');
   readonly queue: EventQueue;
@@ -290,6 +292,7 @@ export class World {
   redraw(salt: number): void {
     this.seed = `${this.seed}/redrawn/${salt}`;
     for (const node of this.nodes) node.redraw(salt);
+    for (const stream of this.faultStreams) stream.redraw(salt);
     this.network.redraw(salt, this.seed);
   }
 

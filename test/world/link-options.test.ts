@@ -31,3 +31,17 @@ test.each([
   expect(world.topology.law(us, eu)).toMatchObject(expected);
   expect(world.topology.law(eu, asia)).toMatchObject({ loss: 0, duplicate: 0, reorder: 0 });
 });
+
+test.each([
+  ['betweenZones', 'zone', false, 0.2],
+  ['betweenZones', 'zone', true, 0],
+  ['betweenRegions', 'region', false, 0.2],
+  ['betweenRegions', 'region', true, 0],
+])('a second %s (another %s, legacyDesigns %p) leaves duplicate at %p', (option, place, legacyDesigns, duplicate) => {
+  const world = new World({ seed: 'test', legacyDesigns });
+  for (const name of ['a', 'b']) world.node(name, { actor: idle(), [place]: name });
+  world.links({ [option]: { loss: 0.1, duplicate: 0.2 } });
+  world.links({ [option]: { loss: 0.3 } });
+  world.links({ reorder: 0.4 });
+  expect(world.topology.law(...world.nodes)).toMatchObject({ loss: 0.3, duplicate, reorder: 0.4 });
+});

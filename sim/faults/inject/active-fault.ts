@@ -57,14 +57,11 @@ export class ActiveFault {
     });
   }
 
-  /** Returns the fault's random stream for decisions that apply to all its nodes. */
-  ownStream(): RandomStream {
-    return new RandomStream(this.world.seed, `fault/${this.id}`);
-  }
-
-  /** Returns the fault's random stream for one node. It is independent of other faults and other nodes. */
-  stream(node: Node): RandomStream {
-    return new RandomStream(this.world.seed, `fault/${this.id}/${node.id}`);
+  /** Creates an independent random stream for the whole fault, or for the node or link that `part` names. */
+  stream(part?: string): RandomStream {
+    const stream = new RandomStream(this.world.seed, `fault/${this.id}${part === undefined ? '' : `/${part}`}`);
+    this.world.faultStreams.push(stream);
+    return stream;
   }
 
   /** Returns the fault's per-message random numbers for the link from one node to another. */

@@ -14,7 +14,7 @@ export function injectLoadFault(
   const { effect } = force;
   for (const node of nodes) {
     if (fault.kind === 'traffic-spike') force.join(node.load.spikes, { factor: fault.factor, effect });
-    else force.join(node.load.hotKeys, { key: fault.key, share: fault.share, random: force.stream(node), effect });
+    else force.join(node.load.hotKeys, { key: fault.key, share: fault.share, random: force.stream(node.id), effect });
   }
 }
 
@@ -24,7 +24,7 @@ export function injectBrownOut(
   node: Node,
   factors: Factors<Cpu>,
 ): void {
-  const brownout: Brownout = { probability: fault.probability, random: force.stream(node), effect: force.effect };
+  const brownout: Brownout = { probability: fault.probability, random: force.stream(node.id), effect: force.effect };
   if (fault.afterEffect === true) force.join(node.release.errorInjections, { ...brownout, isBrownOut: true });
   else force.join(node.brownouts, brownout);
   node.reconsider();

@@ -1,7 +1,7 @@
 /** Injects network faults, as conditions on the affected links. */
 import { valueAt } from '../../base/collections.ts';
 import { compile } from '../../random/sampler.ts';
-import { RandomStream } from '../../random/stream.ts';
+import type { RandomStream } from '../../random/stream.ts';
 import { breakConnections } from '../../world/broken-connection.ts';
 import { messageKey } from '../../world/link-fate.ts';
 import type { Condition, Disturbance } from '../../world/link.ts';
@@ -126,11 +126,11 @@ function splitWrites({ from, to, reset = false }: FaultOf<'split-writes'>, force
   // Each link has its own stream, so shrinking to fewer links keeps the positions.
   const streams = new Map<string, RandomStream>();
   force.join(world.network.splitters, (sender, receiver, length) => {
-    const link = `fault/${force.id}/${sender}→${receiver}`;
+    const link = `${sender}→${receiver}`;
     if (!applies(world.named(sender), world.named(receiver)) || (reset && (length < 2 || streams.has(link))))
       return undefined;
     force.effect.count++;
-    const random = valueAt(streams, link, () => new RandomStream(world.seed, link));
+    const random = valueAt(streams, link, () => force.stream(link));
     // Half of the splits are near an end, where protocols have their length prefixes and delimiters.
     const offset = random.between(reset ? 1 : 0, Math.min(length - 1, random.pick([8, length])));
     return { offset: random.pick([offset, length - offset]), reset };

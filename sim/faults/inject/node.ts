@@ -142,8 +142,8 @@ export function injectBreakdowns(
     };
     force.after(1 + lives.sample(random), fail);
   };
-  if (together) failing(nodes, force.ownStream());
-  else for (const node of nodes) failing([node], force.stream(node));
+  if (together) failing(nodes, force.stream());
+  else for (const node of nodes) failing([node], force.stream(node.id));
   force.atEnd(() => {
     for (const node of nodes) outages.releaseHold(node, force.effect);
   });

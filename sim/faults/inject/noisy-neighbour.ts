@@ -19,7 +19,7 @@ export function injectNoisyNeighbour(
   nodes: readonly Node[],
   shared: Shared,
 ): void {
-  const random = force.ownStream();
+  const random = force.stream();
   const busy = compile({ kind: 'exponential', mean: fault.busy });
   const quiet = compile({ kind: 'exponential', mean: fault.quiet });
   let endBurst = (): void => undefined;

@@ -35,7 +35,7 @@ export function injectBadVersion(fault: BadVersion, force: ActiveFault, nodes: r
 function follow(fault: BadVersion, force: ActiveFault, node: Node, shared: Shared): void {
   const injection: ErrorInjection = {
     probability: fault.errors ?? 0,
-    random: force.stream(node),
+    random: force.stream(node.id),
     effect: force.effect,
   };
   let stop: (() => void) | undefined;
