@@ -1,5 +1,5 @@
 /** Formats the values of operations and parameters as one short line. */
-import { canonicalJson } from '../../sim/base/json.ts';
+import { orderedJson } from '../../sim/base/comparable.ts';
 
 /** Truncates a string to `most` characters and appends its original length. */
 function withLength(text: string, most = 80): string {
@@ -10,5 +10,5 @@ function withLength(text: string, most = 80): string {
 export function valueText(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
   if (typeof value === 'string') return /^[\w.:/@+-]+$/.test(value) ? value : withLength(JSON.stringify(value));
-  return withLength(canonicalJson(value));
+  return withLength(orderedJson(value));
 }

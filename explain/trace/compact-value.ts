@@ -1,4 +1,5 @@
 /** Formats a payload or a part of a state in few characters: `{key: x, cell: {at: 3722869, value: c1.18}}`. */
+import { builtInTypeOf } from '../../sim/base/built-in.ts';
 import { truncate } from '../../sim/base/text.ts';
 import { NEVER } from '../../sim/base/time.ts';
 
@@ -10,7 +11,10 @@ const LONGEST_STRING = 48;
 /** The room that a wanted part gets even if the rest is full. */
 const LEAST_WIDTH = 30;
 
-const isScalar = (value: unknown): boolean => typeof value !== 'object' || value === null;
+const isDate = (value: unknown): value is Date => builtInTypeOf(value as object) === 'Date';
+
+const isScalar = (value: unknown): boolean =>
+  typeof value !== 'object' || value === null || isDate(value) || builtInTypeOf(value) === 'RegExp';
 
 function entriesOf(value: object): (readonly [string, unknown])[] {
   if (value instanceof Map) return [...value].map(([key, item]) => [String(key), item]);
@@ -33,6 +37,7 @@ function scalarText(value: unknown): string {
   if (value === NEVER) return 'never';
   if (value === Number.MAX_SAFE_INTEGER) return 'max';
   if (typeof value === 'number') return String(Number(value.toFixed(Math.abs(value) < 100 ? 3 : 0)));
+  if (isDate(value)) return value.toJSON() ?? 'invalid date';
   if (typeof value !== 'string') return String(value);
   const text = truncate(value, LONGEST_STRING);
   return BARE.test(text) ? text : JSON.stringify(text);

@@ -9,7 +9,6 @@ import { copyBuiltIn } from './built-in.ts';
 import { byName } from './by-name.ts';
 import { SimulationError } from './errors.ts';
 import { RecordShapes } from './record-shapes.ts';
-import { truncate } from './text.ts';
 
 /** State that is not plain data, such as a class instance. It provides its own snapshot. */
 export interface Opaque {
@@ -178,12 +177,4 @@ function copyTable(table: Readonly<Record<string, unknown>>, inheritsNothing: bo
   const copy = byName();
   for (const key of Object.keys(table)) copy[key] = copyOf(table[key]);
   return inheritsNothing ? copy : { ...copy };
-}
-
-const LONGEST_VALUE = 40;
-
-/** Formats a value for a message, truncated if it is long. */
-export function valueText(value: unknown): string {
-  const text = canonicalJson(value);
-  return truncate(text, LONGEST_VALUE);
 }

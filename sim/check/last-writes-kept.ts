@@ -10,7 +10,7 @@ import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import { comparableJson } from './core/comparable.ts';
+import { comparableJson } from '../base/comparable.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
 import type { LossProbe } from './core/loss.ts';
@@ -64,22 +64,24 @@ export function lastWritesKept(options: LastWritesOptions): Check {
     );
     const isRead = readTest(others, writers);
     const keyless = (others.get('') ?? []).filter((op) => !isRead(op));
+    const explained: Operation[] = [];
     const lost = [...last.values()].filter((op) => {
       const value = held.get(op.key as string);
       const writer = writers.get(`${op.key} ${comparableJson(value ?? null)}`);
       if (value === undefined) return true;
-      if (writer === undefined) return isReverted(op, value, others.get(op.key) ?? [], keyless, isRead);
       // The write is lost if the final value was acknowledged before the write started, because no valid order puts
       // that value last.
-      return precedes(writer, op);
+      if (writer !== undefined) return precedes(writer, op);
+      const onKey = others.get(op.key) ?? [];
+      if (!isOlder(value, op, onKey.filter(isRead))) return false;
+      // An operation on the key or without a key, such as a delete or a clear, explains any value if it may be later.
+      const mayOverwrite = (other: Operation): boolean => !isRead(other) && !precedes(other, op);
+      const change = onKey.find(mayOverwrite) ?? keyless.find(mayOverwrite);
+      if (change !== undefined) explained.push(change);
+      return change === undefined;
     });
     const [first] = lost;
-    if (first === undefined)
-      return {
-        ...base,
-        status: 'held',
-        message: `${last.size} keys hold their last acknowledged write, or a later one`,
-      };
+    if (first === undefined) return { ...base, status: 'held', message: heldText(last.size, explained) };
     const sentence =
       `${lost.length} of ${last.size} keys have lost their last acknowledged write: ${clientText(first)} wrote ${comparableJson(first.input)} to ` +
       `${first.key}, acknowledged at ${instantText(first.completedAt)}, and at the end it holds ${comparableJson(held.get(first.key as string) ?? null)}`;
@@ -133,20 +135,19 @@ const precedes = (a: Operation, b: Operation): boolean => a.outcome === 'ok' && 
 
 /**
  * Returns whether a final value that no write produced is older than `write`: it is null, as for a missing key, or it
- * was read before the write. Any other value may be the store's own encoding of the write. An operation on the key or
- * without a key, such as a delete or a clear, explains every value if it may have come later.
+ * was read before the write. Any other value may be the store's own encoding of the write.
  */
-function isReverted(
-  write: Operation,
-  value: unknown,
-  onKey: readonly Operation[],
-  keyless: readonly Operation[],
-  isRead: (op: Operation) => boolean,
-): boolean {
+function isOlder(value: unknown, write: Operation, reads: readonly Operation[]): boolean {
   const json = comparableJson(value);
-  const sawValue = (op: Operation): boolean => isRead(op) && precedes(op, write) && comparableJson(op.output) === json;
-  const mayOverwrite = (op: Operation): boolean => !isRead(op) && !precedes(op, write);
-  return (value === null || onKey.some(sawValue)) && !onKey.some(mayOverwrite) && !keyless.some(mayOverwrite);
+  return value === null || reads.some((op) => precedes(op, write) && comparableJson(op.output) === json);
+}
+
+/** `explained` has, for each key with an older value, the operation that is assumed to have set it. */
+function heldText(keys: number, explained: readonly Operation[]): string {
+  const kept = `${keys - explained.length} keys hold their last acknowledged write, or a later one`;
+  if (explained.length === 0) return kept;
+  const names = [...new Set(explained.map(({ f }) => f))].join(' or ');
+  return `${kept}; a later ${names} is not known to be a read, so it is assumed to have reset ${explained.length} more`;
 }
 
 /** Returns, for each key, the acknowledged write that started last. */

@@ -9,7 +9,7 @@
 import { builtInTypeOf } from '../base/built-in.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { undecided } from '../base/undecided.ts';
-import { comparableJson } from './core/comparable.ts';
+import { comparableJson } from '../base/comparable.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';

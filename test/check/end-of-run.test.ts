@@ -143,6 +143,15 @@ test.each([
 });
 
 test.each([
+  [null, true],
+  ['a', false],
+])('with the final value %j, the verdict names the operation that is assumed to reset it: %p', (value, isNamed) => {
+  const history = historyOf([WRITE, { f: 'evict' }].map((op) => ({ key: 'x', ...op })));
+  const { status, message } = verdictOf(sim.lastWritesKept({ values: () => new Map([['x', value]]) }), history);
+  expect([status, message.includes('evict')]).toEqual(['held', isNamed]);
+});
+
+test.each([
   [undefined, 10, 'violated'],
   ['worker', 10, 'violated'],
   ['store', 10, 'held'],

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { comparableJson } from '../../sim/check/core/comparable.ts';
+import { comparableJson } from '../../sim/base/comparable.ts';
 import * as checks from '../../sim/index.ts';
 import { Stage } from './stage.ts';
 
@@ -86,6 +86,14 @@ describe.each(Object.entries(SUBJECTS))('%s', (_, stageOf) => {
     for (const [value, , different] of VALUES) expect(stageOf(value, different).violated()).not.toEqual([]);
   });
 });
+
+test.each(['register', 'fifoQueue', 'serializable', 'causal', 'sequential', 'the elements of converges'])(
+  'a violation of %s shows the time of a Date',
+  (name) => {
+    const verdicts = SUBJECTS[name](new Date(1), new Date(2)).verdicts();
+    expect(verdicts.map(({ message }) => message).join()).toMatch(/1970-01-01T00:00:00\.00[12]Z/);
+  },
+);
 
 test('nested collections have the same text exactly when they are deeply equal', () => {
   const kinds = [

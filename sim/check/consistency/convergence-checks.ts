@@ -4,7 +4,7 @@ import { durationText, parseDuration, type Duration, type Micros } from '../../b
 import { undecided, unevaluated } from '../../base/undecided.ts';
 import { clientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../core/comparable.ts';
+import { comparableJson } from '../../base/comparable.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { nodesOfRoles } from '../core/roles.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';

@@ -11,12 +11,11 @@
  */
 import { groupBy } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
-import { valueText } from '../../base/json.ts';
 import { plural, truncate } from '../../base/text.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import { undecided } from '../../base/undecided.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../core/comparable.ts';
+import { comparableJson, valueText } from '../../base/comparable.ts';
 import { firstValueDifference } from '../core/value-difference.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';

@@ -13,7 +13,7 @@
 import { canonicalJson, copyOf } from '../../base/json.ts';
 import { isSameData } from '../../base/same-data.ts';
 import type { Micros } from '../../base/time.ts';
-import { comparableText } from '../core/comparable.ts';
+import { comparableText } from '../../base/comparable.ts';
 
 /** A check's view of a node's log. Indexes start at 1, and entries that were compacted into a snapshot are absent. */
 export interface LogView {

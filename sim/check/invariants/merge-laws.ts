@@ -17,7 +17,7 @@ import {
   type InvariantOptions,
 } from './shared-observer.ts';
 import { plural } from '../../base/text.ts';
-import { comparableJson } from '../core/comparable.ts';
+import { comparableJson } from '../../base/comparable.ts';
 
 /** The merge function of a state-based CRDT, with its notion of equality. */
 export interface MergeLaws<T> {

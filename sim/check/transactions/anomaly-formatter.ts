@@ -1,8 +1,8 @@
 /** Formats transaction anomalies: the transactions, keys and values involved, and the reason for each dependency. */
 import { truncate } from '../../base/text.ts';
 import { clientText } from '../../history/client-groups.ts';
-import { canonicalJson } from '../../base/json.ts';
 import { instantText } from '../../base/time.ts';
+import { orderedJson } from '../../base/comparable.ts';
 import type { Edge } from '../core/verdict.ts';
 import type { Cycle, CycleEdge } from './cycles.ts';
 import type { KeyHistory } from './key-history.ts';
@@ -149,7 +149,7 @@ export class AnomalyFormatter {
 }
 
 function text(value: unknown): string {
-  const whole = canonicalJson(value ?? null);
+  const whole = orderedJson(value ?? null);
   if (whole.length <= LONGEST) return whole;
   return Array.isArray(value) ? `[…${whole.slice(-LONGEST + 2)}` : truncate(whole, LONGEST);
 }

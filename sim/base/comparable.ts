@@ -2,8 +2,9 @@
  * The equality by which checks compare users' values. Digests need the insertion order of Sets and Maps, so canonical
  * JSON keeps it. A check must ignore it, because correct replicas receive the same updates in different orders.
  */
-import { builtInTypeOf } from '../../base/built-in.ts';
-import { canonicalJson, isOpaque } from '../../base/json.ts';
+import { builtInTypeOf } from './built-in.ts';
+import { canonicalJson, isOpaque } from './json.ts';
+import { truncate } from './text.ts';
 
 /**
  * Matches the canonical JSON of every value that contains a Set, a Map, −0 or a built-in object such as a Date, which
@@ -52,3 +53,8 @@ export function orderedJson(value: unknown): string {
   const json = canonicalJson(value);
   return json.includes('{}') ? canonicalJson(normalised(value, true)) : json;
 }
+
+const LONGEST_VALUE = 40;
+
+/** Formats a value for a message, truncated if it is long. */
+export const valueText = (value: unknown): string => truncate(orderedJson(value), LONGEST_VALUE);
