@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
+import { ActiveFault } from '../../sim/faults/inject/active-fault.ts';
 import { KeyedRandom } from '../../sim/random/keyed-random.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 import { isLost } from '../../sim/world/link-fate.ts';
@@ -8,9 +9,9 @@ import { nominalLatencies } from '../../sim/world/nominal-latency.ts';
 import { NtpClient } from '../../sim/world/ntp.ts';
 import { newWorld } from '../support/bare-world.ts';
 
-const fault = (fields = {}) => ({
+const fault = ({ world }, fields = {}) => ({
   probability: 0.5,
-  random: new RandomStream('test', 'fault'),
+  random: new ActiveFault(world, { id: 'F1' }, { count: 0 }).stream(),
   draws: new KeyedRandom('test', 'fault'),
   effect: { count: 0 },
   ...fields,
@@ -27,12 +28,20 @@ const LOSS = { name: 'loss', disturbance: { kind: 'loss', probability: 0.5 }, ap
 
 test.each([
   ['NTP', () => {}, (node) => node.ntp.poll()],
-  ['a brown-out', (node) => node.brownouts.push(fault()), (node) => node.ctx.requestFault()],
-  ['a bad version', (node) => node.release.errorInjections.push(fault()), (node) => node.ctx.requestFault()],
-  ['a hot key', (node) => node.load.hotKeys.push(fault({ key: 'hot', share: 0.5 })), (node) => node.load.key('k')],
-  ['a fault point', (node) => node.faultPoints.active.push(fault({ point: 'p' })), (node) => node.ctx.faultPoint('p')],
+  ['a brown-out', (node) => node.brownouts.push(fault(node)), (node) => node.ctx.requestFault()],
+  ['a bad version', (node) => node.release.errorInjections.push(fault(node)), (node) => node.ctx.requestFault()],
+  [
+    'a hot key',
+    (node) => node.load.hotKeys.push(fault(node, { key: 'hot', share: 0.5 })),
+    (node) => node.load.key('k'),
+  ],
+  [
+    'a fault point',
+    (node) => node.faultPoints.active.push(fault(node, { point: 'p' })),
+    (node) => node.ctx.faultPoint('p'),
+  ],
   ['a lossy link', ({ world }) => world.links({ loss: 0.5 }), losesMessage],
-  ['a loss fault', ({ world }) => world.network.impose(fault(LOSS)), losesMessage],
+  ['a loss fault', (node) => node.world.network.impose(fault(node, LOSS)), losesMessage],
 ])('each salt gives %s its own repeatable future', (_, prepare, sample) => {
   const future = (salt) => {
     const world = newWorld();
