@@ -4,14 +4,8 @@ import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { exportedNames, missing, releasedEntries } from './surface.ts';
 
-const DESIGN = ['concurrentWrites', 'ConcurrentWritesOptions', 'forFaultsOn', 'LostUpdatesOptions', 'noLostUpdates'];
-
-const UNRELEASED = {
-  'orrery/design': DESIGN,
-  'orrery/models': DESIGN,
-  'orrery/models/documents': DESIGN,
-  'orrery/testing': ['expectRun'],
-};
+/** The new names, by subpath. */
+const UNRELEASED = {};
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
 const sources = new Map([

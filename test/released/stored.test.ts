@@ -21,6 +21,13 @@ const REPROS = [
   '0.6.0/stored/actors/relay-1-storm-point_true-af24a1_4.repro.json',
   '0.6.0/stored/design/stores-stores.repro.json',
   '0.6.0/stored/design/notes-1-mixed-storm_1.repro.json',
+  '0.7.0/stored/actors/receipts-1-reactive_16.repro.json',
+  '0.7.0/stored/actors/rounds-1-storm_39.repro.json',
+  '0.7.0/stored/actors/tickets-1_40.repro.json',
+  '0.7.0/stored/design/booking-booking.repro.json',
+  '0.7.0/stored/design/notes-legacy.repro.json',
+  '0.7.0/stored/design/orders-1_13.repro.json',
+  '0.7.0/stored/design/products-products.repro.json',
 ];
 const SEARCHES = [
   '0.4.0/stored/canary.search.json',
@@ -28,6 +35,8 @@ const SEARCHES = [
   '0.6.0/stored/actors/relay-1-storm-point_true-af24a1.search.json',
   '0.6.0/stored/design/notes-1-mixed-storm.search.json',
   '0.6.0/stored/jars/jars-1.search.json',
+  '0.7.0/stored/actors/tickets-1.search.json',
+  '0.7.0/stored/design/orders-1.search.json',
 ];
 
 test.each(REPROS)('%s replays with its digest @slow', async (name) => {
@@ -125,5 +134,33 @@ describe('the files of 0.6.0 @slow', () => {
     const [{ result }] = orrery('run design/stores.yaml').runs;
     const names = ['convergence (carts)', 'primaries (stock)', 'monotonic reads', 'read your writes'];
     expect(missing(names, checkNames(result))).toEqual([]);
+  });
+});
+
+describe('the files of 0.7.0 @slow', () => {
+  const orrery = (command) => inCopyOf('0.7.0/stored', command);
+  const search = (args) => orrery(`search ${args} --seed 1 --jobs 1 --pages quick`);
+
+  test.each([
+    'actors/tickets.orrery.mjs --schedules 12',
+    'actors/rounds.orrery.mjs --from actors/rounds-1-storm_39.repro.json --schedules 1',
+  ])('search %s has only its known findings', (args) => {
+    const { known, report } = search(args);
+    expect(known.entries.some(({ count }) => count > 0)).toBe(true);
+    expect(report.status).toBe('passed');
+  });
+
+  test.each([
+    ['actors/tickets.orrery.mjs', 'actors/tickets-1_40', 'failed'],
+    ['actors/tickets.orrery.mjs -p fixed=true', 'actors/tickets-1_40', 'passed'],
+    ['actors/receipts.orrery.mjs', 'actors/receipts-1-reactive_16', 'failed'],
+    ['design/orders.yaml', 'design/orders-1_8', 'failed'],
+  ])('a search of %s from %s has %s', (scenario, repro, status) => {
+    const { report } = search(`${scenario} --from ${repro}.repro.json --no-known --no-shrink --schedules 10`);
+    expect(report.status).toBe(status);
+  });
+
+  test('a warning is accepted by its cause', () => {
+    expect(orrery('run design/drafts.yaml --strict').runs[0].report.status).toBe('passed');
   });
 });
