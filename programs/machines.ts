@@ -114,6 +114,7 @@ export const machinesIn =
   (folder: string): PlaceMachines =>
   (world: WorldBuilder, programs: Readonly<Record<string, object>>, options: MachinesOptions = {}) => {
     checkPrograms(programs);
+    (world as World).guards.releaseHost();
     const secrets = secretsOf(world as World);
     secrets.folder = folder;
     try {

@@ -20,6 +20,7 @@ import type { KeptFinding } from '../search/base/search-task.ts';
 import { checkSample } from '../search/coordinator/determinism-guard.ts';
 import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
+import { withoutAccepted } from '../load/accepted-callbacks.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
 import { deliverSearch, searchReporters, type Outputs } from '../search/output/report-search.ts';
@@ -73,7 +74,8 @@ export async function searchScenario(
   if (args.order !== undefined) return searchEventOrders(args, args.order, terminal, reporters);
   rejectOrderOptions(args);
   if (schedulesFrom(args) === 0 && skipsExperiments(args)) throw nothingToRun('--profile and --strategy skip them');
-  const one = await oneScenario(args.scenario);
+  const found = await oneScenario(args.scenario);
+  const one = args.known === false ? withoutAccepted(found) : found;
   const given = parseParamArguments(args.param ?? []);
   const params = readParams(one.scenario.params, given);
   const limit = parseWallTime('--timeout', args.timeout);

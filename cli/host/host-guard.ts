@@ -1,8 +1,9 @@
 /**
  * Blocks the host APIs that scenario code must not call. Exiting the process would lose the other scenarios and the
  * reports, and host timers would fire after the run has ended. Each call is reported as a scenario error with its
- * source line. Within a handler, the run itself intercepts the timers, and only warns.
+ * source line. Once the nodes boot, the run itself simulates the timers.
  */
+import { standIns } from '../../sim/base/stand-ins.ts';
 import { SimulationError } from '../../sim/index.ts';
 
 interface Replaced {
@@ -20,7 +21,7 @@ const ENDS: readonly Replaced[] = ['exit', 'abort'].map((name) => ({
 const TIMERS: readonly Replaced[] = ['setTimeout', 'setInterval', 'setImmediate'].map((name) => ({
   owner: globalThis,
   name,
-  why: 'would fire after the run has ended; in an actor, use ctx.setTimer or ctx.sleep',
+  why: 'would fire after the run has ended; set it in the init or a handler of an actor',
 }));
 
 /** Runs `work` with `process.exit`, `process.abort` and the host's timers blocked. */
@@ -69,13 +70,16 @@ const isFromYarn = ({ stack = '' }: Error): boolean =>
 /** Assigns the functions instead of redefining them, because simulated machines turn the timers into accessors. */
 function replace(all: readonly Replaced[]): () => void {
   const before = all.map(({ owner, name }): unknown => Reflect.get(owner, name));
-  for (const [i, { owner, name, why }] of all.entries())
-    Reflect.set(owner, name, (...args: unknown[]): unknown => {
+  for (const [i, { owner, name, why }] of all.entries()) {
+    const blocked = (...args: unknown[]): unknown => {
       const call = `${owner === process ? 'process.' : ''}${name}(${typeof args[0] === 'number' ? args[0] : ''})`;
       const error = new Error(`${call} ${why}`);
       if (!isFromYarn(error)) throw error;
       return Reflect.apply(before[i] as () => unknown, owner, args);
-    });
+    };
+    standIns.add(blocked);
+    Reflect.set(owner, name, blocked);
+  }
   return () => {
     for (const [i, { owner, name }] of all.entries()) Reflect.set(owner, name, before[i]);
   };

@@ -14,9 +14,9 @@ import { inspect } from 'node:util';
 import { currentName, SCENARIO_FILES, underOldName } from '../../compat/scenario-names.ts';
 import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
-import { interceptHost } from '../../sim/world/host-calls.ts';
 import type { ScenarioPlan } from '../../compose/base/model.ts';
 import { isComposeFile } from '../compose/files.ts';
+import { accepting, withAcceptedComment, withoutAcceptedComment } from './accepted-callbacks.ts';
 import { bundler } from './bundler.ts';
 import { classicFile } from './classic-designs.ts';
 import { DataFiles, dataFilesPlugin, IMPORT_META, OWN_FOLDER, withBuiltinAdvice } from './data-files.ts';
@@ -28,6 +28,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';
 import { yamlDesignPlugin, isYamlFile, readDesign } from './yaml-designs.ts';
+import { withSimulatedHost } from './loading-host.ts';
 import { singleScenario } from './single-scenario.ts';
 import { terminalOf } from '../host/terminal.ts';
 import { unusedFlows, withWarnings } from './unused-flows.ts';
@@ -194,7 +195,8 @@ export async function loadFile(path: string): Promise<LoadedScenario[]> {
   const design = isYamlFile(file) ? await readDesign(file, path) : undefined;
   const isData = design !== undefined && Object.keys(design.uses).length === 0;
   const { bundle, inputs } = isData ? { bundle: designBundle(design), inputs: [file] } : await bundleOf(file);
-  return (await loadBundle(bundle, path)).map((one) => ({ ...one, inputs: [...inputs, ...(one.inputs ?? [])] }));
+  const loaded = await loadBundle(await withAcceptedComment(bundle, file), path);
+  return loaded.map((one) => ({ ...one, inputs: [...inputs, ...(one.inputs ?? [])] }));
 }
 
 /** Loads the scenario that `init --from` would write next to the file. */
@@ -207,7 +209,7 @@ async function loadCompose(path: string): Promise<LoadedScenario[]> {
 
 /** Returns the default export of a user's file other than a scenario file. */
 export const importFile = async (path: string): Promise<unknown> =>
-  importCode((await bundleOf(resolve(path))).bundle, path, new DataFiles(dirname(resolve(path))));
+  importCode((await bundleOf(resolve(path))).bundle, path, new DataFiles(dirname(resolve(path))), false);
 
 /** Loads a bundle that `loadFile` has produced. */
 export async function loadBundle(bundle: string, path: string): Promise<LoadedScenario[]> {
@@ -221,7 +223,9 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
   const list = Array.isArray(exported) ? (exported as unknown[]) : [exported];
   if (list.length === 0) throw new ConfigError(`${path}: default export`, exported, 'at least one scenario');
   const warnings = unusedFlows(bundle);
-  const scenarios = list.map((one) => withWarnings(data.recordedIn(checkScenario(one, path), bundle), warnings));
+  const scenarios = list.map((one) =>
+    accepting(withWarnings(data.recordedIn(checkScenario(one, path), bundle), warnings), bundle),
+  );
   const several = list.length > 1 && { namesInFile: scenarios.map(({ name }) => name) };
   return scenarios.map((scenario) => ({ scenario, file, given: path, code, bundle, inputs: data.paths, ...several }));
 }
@@ -234,9 +238,9 @@ async function codeDigest(bundle: string, data: DataFiles): Promise<string> {
     .slice(0, 16);
 }
 
-/** Removes the source map and the location of this Orrery instance from a bundle. */
+/** Removes the source map, the accepted warnings and the location of this Orrery instance from a bundle. */
 function placeless(bundle: string): string {
-  let text = bundle.replace(/\n\/\/# sourceMappingURL=.*\n?$/, '');
+  let text = withoutAcceptedComment(bundle).replace(/\n\/\/# sourceMappingURL=.*\n?$/, '');
   for (const { name, url } of ENTRY_POINTS) text = text.replaceAll(JSON.stringify(url), JSON.stringify(name));
   return text;
 }
@@ -299,22 +303,21 @@ async function bundleOf(
   }
 }
 
-async function importCode(code: string, path: string, data: DataFiles): Promise<unknown> {
+async function importCode(code: string, path: string, data: DataFiles, isScenario = true): Promise<unknown> {
   if (hasPrograms(code)) await ensureNodeFlags();
   const folder = mkdtempSync(join(tmpdir(), 'orrery-'));
-  // A library may keep `Date.now` or `Math.random` in a variable when it loads.
-  const restoreHost = hasPrograms(code) ? undefined : interceptHost(undefined, true);
   try {
     const load = async (served: string): Promise<unknown> => {
       const module = join(folder, 'scenario.mjs');
       writeFileSync(module, inFolder(withRunningEngine(served, folder), dirname(resolve(path))));
       process.setSourceMapsEnabled(true);
-      const loaded = (await withoutExit(() => import(pathToFileURL(module).href))) as { default?: unknown };
+      const evaluate = (): Promise<unknown> => withoutExit(() => import(pathToFileURL(module).href));
+      const isSimulated = isScenario && !hasPrograms(code);
+      const loaded = (await (isSimulated ? withSimulatedHost(evaluate) : evaluate())) as { default?: unknown };
       return loaded.default;
     };
     return await loading(path, () => data.serve(code, load));
   } finally {
-    restoreHost?.();
     rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -1,8 +1,14 @@
 /** A run can behave as an earlier release did, so that the repros of that release keep their verdicts. */
 
 /** The releases after which a behaviour has changed, in order. Old behaviour applies if `behaviour <= Behaviour.v0_3`. */
-export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, v0_5: 5, v0_6: 6, current: 7 } as const;
+export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, v0_5: 5, v0_6: 6, v0_7: 7, current: 8 } as const;
 export type Behaviour = (typeof Behaviour)[keyof typeof Behaviour];
+
+/**
+ * Whether `setTimeout` and its like run in actors, the host's monotonic clocks restart with their node, and the low bits of
+ * `Math.random` and `randomInt` are random.
+ */
+export const hasFullHost = (behaviour: Behaviour): boolean => behaviour > Behaviour.v0_7;
 
 /** The form of a behaviour in options, results and repros. Each flag implies the later ones. */
 export type LegacyOptions = {
@@ -37,9 +43,17 @@ export type LegacyOptions = {
    * @defaultValue `false`
    */
   legacyDesigns?: boolean | undefined;
+  /**
+   * With `7`, the run behaves as in Orrery 0.7.0, for its repros. For example, the callback of `setTimeout` in an actor does
+   * not run. Every `legacy` option implies it.
+   * @defaultValue The behaviour of this release.
+   */
+  behaviour?: typeof Behaviour.v0_7 | undefined;
 };
 
-export type LegacyFlags<Flag = true> = { [Name in keyof LegacyOptions]?: Flag };
+export type LegacyFlags<Flag = true> = { [Name in Exclude<keyof LegacyOptions, 'behaviour'>]?: Flag } & {
+  behaviour?: typeof Behaviour.v0_7 | Exclude<Flag, true>;
+};
 
 const FLAGS = [
   ['legacyPrograms', Behaviour.v0_2],
@@ -50,8 +64,10 @@ const FLAGS = [
 ] as const;
 
 export const behaviourOf = (flags: LegacyOptions): Behaviour =>
-  FLAGS.find(([name]) => flags[name] === true)?.[1] ?? Behaviour.current;
+  FLAGS.find(([name]) => flags[name] === true)?.[1] ?? flags.behaviour ?? Behaviour.current;
 
-/** Returns only the flags that are set. */
-export const legacyFlagsOf = (flags: LegacyOptions): LegacyFlags =>
-  Object.fromEntries(FLAGS.flatMap(([name]) => (flags[name] === true ? [[name, true]] : [])));
+/** Returns only the options that are set. */
+export const legacyFlagsOf = (flags: LegacyOptions): LegacyFlags => ({
+  ...Object.fromEntries(FLAGS.flatMap(([name]) => (flags[name] === true ? [[name, true]] : []))),
+  ...(flags.behaviour !== undefined && { behaviour: flags.behaviour }),
+});

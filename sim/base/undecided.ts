@@ -18,6 +18,7 @@ export type UndecidedCode =
   | 'only-errors'
   | 'stale-repro'
   | 'simulation-gap'
+  | 'dropped-callback'
   | 'inconclusive';
 
 interface Undecided {

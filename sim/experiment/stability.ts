@@ -15,7 +15,7 @@ import { aftermathOf, isOverloaded, type Aftermath } from '../run/aftermath.ts';
 import { readParams } from '../run/params.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { World } from '../world/world.ts';
+import { withIdleWorld } from '../run/world-of.ts';
 import { KnownMetrics } from './known-metrics.ts';
 import { replicate } from './replications.ts';
 import { SWEEP_OPTIONS, sweepPoints, type SweepOptions, type SweepPoint } from './sweep.ts';
@@ -156,8 +156,10 @@ function faultParamsOf(scenario: Scenario, options: SweepOptions, points: readon
 function builtWith(scenario: Scenario, given: Params): object {
   const params = readParams(scenario.params, given);
   const duration = guarded('duration', () => scenario.duration(params));
-  const world = new World({ seed: scenario.seed });
-  return { ...(guarded('build', () => scenario.build({ world, params, duration })) as object), params, duration };
+  const built = withIdleWorld(scenario.seed, (world) =>
+    guarded('build', () => scenario.build({ world, params, duration })),
+  );
+  return { ...(built as object), params, duration };
 }
 
 /** Returns the scenario's own faults for these parameters, as JSON. */

@@ -161,6 +161,7 @@ const RUN_OPTIONS: OptionFields<Partial<RunOptions>> = {
   legacyBehaviour: true,
   legacyRoutes: true,
   legacyDesigns: true,
+  behaviour: true,
   sequences: true,
   experiment: true,
 };
@@ -286,6 +287,7 @@ interface Ended extends Omit<Finished, 'faults' | 'verdicts' | 'notApplicable'> 
 export function evaluate(scenario: Scenario, world: World, options: RunOptions, ended: Ended): RunResult {
   const { planned, injector, recovery, readers, isBaseline, engine, declared, checks, board, known } = ended;
   world.history.close();
+  world.guards.host?.end();
   const requests = readers.totals();
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
   const withoutFaults = (): FaultlessRun | undefined => baselineRun(scenario, options, planned.length > 0, runAsGiven);

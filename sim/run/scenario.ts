@@ -2,6 +2,7 @@
 import { requireSynchronous } from '../base/synchronous.ts';
 import { ConfigError } from '../base/errors.ts';
 import { rejectUnknownFields } from '../base/known-fields.ts';
+import { oneOf } from '../base/one-of.ts';
 import { parseDuration, s, type Duration, type Micros } from '../base/time.ts';
 import type { Warning } from '../base/warning.ts';
 import type { Check } from '../check/core/check.ts';
@@ -12,6 +13,7 @@ import type { Limits } from '../kernel/limits.ts';
 import type { SteadyStateOptions } from '../check/steady-state/options.ts';
 import type { Audit } from './audit.ts';
 import type { ParamSpecs, ParamsOf } from './params.ts';
+import { CALLBACK_KINDS, type CallbackKind } from '../world/dropped-callbacks.ts';
 import type { World } from '../world/world.ts';
 import { labelsFrom, SCENARIO_NAME, type Lesson } from './scenario-labels.ts';
 import { checkNeeds, type ScenarioNeeds } from './scenario-needs.ts';
@@ -141,6 +143,12 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    */
   readonly limits?: Partial<Limits>;
   /**
+   * The kinds of callback that may be dropped without making the checks undecided, as the warning `host-async` names them:
+   * `['a promise']`. List one only if its code cannot affect a check.
+   * @defaultValue None.
+   */
+  readonly harmlessCallbacks?: readonly CallbackKind[];
+  /**
    * The treatment that a test harness, such as `maelstrom()`, needs from searches and reports.
    * @defaultValue The standard search and reports.
    */
@@ -213,6 +221,12 @@ function nemesisFrom<D extends ParamSpecs>(
   return { profiles, limits: (built) => (typeof limits === 'function' ? limits(built as never) : limits) };
 }
 
+function callbackKindsFrom(given: readonly CallbackKind[], field: string): readonly CallbackKind[] {
+  if (!Array.isArray(given)) throw new ConfigError(field, given, "a list such as ['a promise']");
+  for (const [i, kind] of given.entries()) oneOf(kind, CALLBACK_KINDS, `${field}[${i}]`);
+  return given;
+}
+
 const LONGEST_NAME = 60;
 const SCENARIO_FIELDS = [
   'name',
@@ -235,6 +249,7 @@ const SCENARIO_FIELDS = [
   'expect',
   'recovery',
   'limits',
+  'harmlessCallbacks',
   'needs',
   'nemesis',
 ];
@@ -277,6 +292,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
   const { name, question, duration = s(30), expect } = spec;
   const where = `scenario ${name}`;
   const typed = spec as ScenarioSpec<D, unknown>;
+  const harmless = callbackKindsFrom(spec.harmlessCallbacks ?? [], `${where}: harmlessCallbacks`);
   return {
     name,
     question,
@@ -290,7 +306,9 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     duration: (params) =>
       parseDuration(typeof duration === 'function' ? duration(params as ParamsOf<D>) : duration, `${where}: duration`),
     build: (context) => {
-      (context.world as World).end = context.duration;
+      const world = context.world as World;
+      world.end = context.duration;
+      for (const kind of harmless) world.guards.harmless.set(kind, 'declared');
       return spec.build(context as Parameters<typeof spec.build>[0]);
     },
     faults: (built) => typed.faults?.(built as never) ?? [],

@@ -16,7 +16,8 @@ import { usualQuietTime, type Requirements } from './fault-window.ts';
 import { readParams } from './params.ts';
 import type { Scenario } from './scenario.ts';
 import { SESSION_SUMMARY } from './session-summary.ts';
-import { World } from '../world/world.ts';
+import type { World } from '../world/world.ts';
+import { withIdleWorld } from './world-of.ts';
 import { EXPERIMENTS } from '../world/experiment.ts';
 import { EXPLORES } from '../world/request-sequence.ts';
 
@@ -45,8 +46,11 @@ export interface NemesisOf {
  */
 export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, unknown>>): NemesisOf {
   const params = readParams(scenario.params, given);
+  return withIdleWorld(scenario.seed, (world) => nemesisIn(world, scenario, params));
+}
+
+function nemesisIn(world: World, scenario: Scenario, params: Readonly<Record<string, unknown>>): NemesisOf {
   const end = guarded('duration', () => scenario.duration(params));
-  const world = new World({ seed: scenario.seed });
   const built = guarded('build', () => scenario.build({ world, params, duration: end }));
   const fastFailover = scenario.fastFailover?.(params);
   const topology: NemesisTopology = {

@@ -12,7 +12,7 @@ import {
 import type { CheckRunner } from '../check/core/check-runner.ts';
 import type { Check, FaultlessRun } from '../check/core/check.ts';
 import { defaultVerdicts } from '../check/core/default-checks.ts';
-import { undecidedAfterGaps } from '../check/core/gaps.ts';
+import { undecidedAfterGaps, undecidedIfCallbackDropped } from '../check/core/gaps.ts';
 import { undecidedIfFaultsMissed, withDefaultFields } from '../check/core/not-evaluated.ts';
 import { setUpVerdicts, undecidedIfUnreachable } from '../check/core/set-up-problems.ts';
 import { startUpVerdicts } from '../check/core/start-up.ts';
@@ -103,6 +103,14 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     place: 'Before "unreachable services" and "simulation gaps", after which an unmet check is not recognisable.',
     may: { remove: ['violated'] },
     apply: (verdicts, { isBaseline }) => (isBaseline ? withoutUnmetCoverage(verdicts) : verdicts),
+  },
+  {
+    name: 'dropped callbacks',
+    reason: 'A check has not tested the code that did not run.',
+    place:
+      'Before "late faults" and "no progress": a pass keeps its first reason, and missing code can explain theirs.',
+    may: { withhold: ['held'] },
+    apply: (verdicts, { world }) => undecidedIfCallbackDropped(verdicts, world),
   },
   {
     name: 'late faults',

@@ -23,9 +23,12 @@ export function varyTiming(world: World, { noise }: Options, declared: readonly 
     world.network.variedTiming = new VariedTiming(world.seed);
 }
 
+/** The caller must run the world's `cleanUps`, which restore the host's functions. */
 export function worldOf(options: Options, trace: Trace | undefined, { maxPending }: Limits): World {
   const { seed, noise, operations, traffic = trace !== undefined, streams = 2 } = options;
   if (streams !== 1 && streams !== 2) throw new ConfigError('streams', streams, '1 or 2');
+  if (options.behaviour !== undefined && options.behaviour !== Behaviour.v0_7)
+    throw new ConfigError('behaviour', options.behaviour, `${Behaviour.v0_7}, or no such option for this release`);
   const conditions = conditionsOf(seed);
   const world = new World({
     seed: seedFor(conditions.base, streams),
@@ -39,6 +42,17 @@ export function worldOf(options: Options, trace: Trace | undefined, { maxPending
     experiment: options.experiment,
   });
   world.conditions = conditions;
-  world.guards.watchesHost = true;
+  world.guards.simulateHost();
   return world;
+}
+
+/** Calls `read` with an empty world that will not run. A `build` sees the same host in it as in a run. */
+export function withIdleWorld<T>(seed: string, read: (world: World) => T): T {
+  const world = new World({ seed });
+  world.guards.simulateHost();
+  try {
+    return read(world);
+  } finally {
+    world.guards.releaseHost();
+  }
 }

@@ -6,7 +6,6 @@ export const ACTOR_WARNING_CODES = [
   'private-fields',
   'missing-yield',
   'host-async',
-  // Only stored results and known findings have these.
   'host-random',
   'host-time',
 ] as const;

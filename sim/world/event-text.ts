@@ -3,6 +3,7 @@ import { SimulationError } from '../base/errors.ts';
 import { instantText } from '../base/time.ts';
 import type { CallOp, Response } from './call.ts';
 import { EventKind } from './event-kind.ts';
+import { TimerWait } from './host-timer.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
 
@@ -34,6 +35,7 @@ export function currentEventText(world: World): string {
   if (node === undefined || isEngineEvent(world)) return `the world ${at}`;
   const who = `${node.id} (${node.role})`;
   if (queue.kind === EventKind.timer) return `${who}, timer ${node.actor.timerNames[queue.a]}, ${at}`;
+  if (queue.payload instanceof TimerWait) return `${who}, timer ${queue.payload.name}, ${at}`;
   if (queue.kind === EventKind.message) return `${who} handling ${world.messages.names[queue.a]} ${at}`;
   const call =
     queue.kind === EventKind.request

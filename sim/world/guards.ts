@@ -10,8 +10,10 @@ import { SimulatedHost } from './simulated-host.ts';
 import type { World } from './world.ts';
 
 export class Guards {
-  /** Whether to replace the host's clock, randomness and console. The owner of the world must then run its `cleanUps`. */
-  watchesHost = false;
+  /** Present while the host's clocks, randomness, timers and console are simulated. */
+  host: SimulatedHost | undefined = undefined;
+  /** The kinds of dropped callback that change no verdict. Those that the scenario itself lists give no warning either. */
+  readonly harmless = new Map<string, 'accepted' | 'declared'>();
   /** Whether to look for checks whose inputs never change. */
   watchesInputs = true;
   /** The number of each role's first waits and reads of the state that get a stack trace. Set it before adding nodes. */
@@ -25,11 +27,11 @@ export class Guards {
   isObserving = false;
   private readonly world: World;
   private readonly byRole = new Map<string, ActorGuard>();
-  private hostCalls: readonly ActorWarning[] = [];
+  private restoreHost: (() => void) | undefined = undefined;
 
   constructor(world: World, isRecorded: boolean) {
     this.world = world;
-    this.copier = new PayloadCopier(isRecorded);
+    this.copier = new PayloadCopier(world.nodes, isRecorded);
   }
 
   /** Returns undefined for the actors of the library and the machines of programs. */
@@ -43,14 +45,35 @@ export class Guards {
     return guard;
   }
 
-  /** Called before the nodes boot. Programs replace the host's functions in their own way. */
+  /** Simulates the host until `releaseHost` is called, or the world's `cleanUps` run. */
+  simulateHost(isBesidePrograms = false): void {
+    this.host = new SimulatedHost(this.world, isBesidePrograms);
+    this.restoreHost = interceptHost(this.host);
+    this.world.cleanUps.push(() => this.releaseHost());
+  }
+
+  /** Programs call it before they prepare their machines, which needs the real host. */
+  releaseHost(): void {
+    this.restoreHost?.();
+    this.restoreHost = undefined;
+  }
+
+  /** Called before the nodes boot. Programs replace the host's functions in their own way, so actors get only timers there. */
   start(): void {
     const { world } = this;
     if (this.hasCustomActors) world.cleanUps.push(() => this.sharedState.release());
-    if (!this.watchesHost || world.nodes.some(({ guard, actor }) => guard === undefined && actor.spec.process)) return;
-    const host = new SimulatedHost(world);
-    this.hostCalls = host.warnings;
-    world.cleanUps.push(interceptHost(host, this.hasCustomActors));
+    if (this.host === undefined) return;
+    const hasPrograms = world.nodes.some(({ guard, actor }) => guard === undefined && actor.spec.process);
+    if (hasPrograms) this.releaseHost();
+    if (this.restoreHost !== undefined) return;
+    this.host = undefined;
+    if (this.hasCustomActors) this.simulateHost(true);
+  }
+
+  /** Returns the warning about a callback that did not run and is not known to be harmless. Call it only after the run. */
+  droppedCallback(): ActorWarning | undefined {
+    const dropped = mergeActorWarnings(this.host?.dropped.drops() ?? []);
+    return dropped.find(({ subject }) => !this.harmless.has(subject));
   }
 
   /** Returns the payload that a model sends to node `to`. A custom actor gets a copy, because it may change it. */
@@ -65,7 +88,7 @@ export class Guards {
   warnings(): readonly ActorWarning[] {
     return mergeActorWarnings([
       ...this.inSource,
-      ...this.hostCalls,
+      ...(this.host?.warnings() ?? []).filter(({ subject }) => this.harmless.get(subject) !== 'declared'),
       ...this.sharedState.warnings(),
       ...[...this.byRole.values()].flatMap((guard) => guard.warnings()),
     ]);

@@ -4,101 +4,243 @@
  * Globals are replaced only for the length of a run. Each function has one lasting wrapper, which calls the original outside
  * a run. A library may therefore keep a reference to it.
  */
-import { CRYPTO, OWNERS, WEB_CRYPTO, type HostFunction, type Substitute, type Substitutes } from './host-functions.ts';
+import { standIns } from '../base/stand-ins.ts';
+import { CLOCKS } from './host-clocks.ts';
+import { CONSOLE } from './host-console.ts';
+import type { HostFunction, Owner, Replacement } from './host-functions.ts';
+import { LOCAL_FUNCTIONS } from './host-locale.ts';
+import { RANDOMNESS } from './host-random.ts';
+import { GLOBAL_TIMERS, OTHER_CALLBACKS } from './host-timers.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 interface NodeModules {
-  crypto: Record<string, HostFunction>;
-  module: { syncBuiltinESMExports(): void };
-  v8: { readonly promiseHooks: { createHook(hooks: object): () => void } };
+  'node:module': { syncBuiltinESMExports(): void };
+  'node:v8': { readonly promiseHooks: { createHook(hooks: object): () => void } };
+  'node:async_hooks': { createHook(hooks: object): { enable(): void; disable(): void } };
 }
 
 type Globals = Record<string, object | undefined> & { process?: { getBuiltinModule?(name: string): unknown } };
+type Undo = () => unknown;
 
 const globals = globalThis as unknown as Globals;
-const wrappers = new WeakMap<HostFunction, HostFunction>();
-let active: SimulatedHost | undefined;
 /** The key of a wrapper's original. Jest loads an engine for each test file, and their wrappers must not pile up. */
 const ORIGINAL = Symbol.for('orrery.original');
+
+let active: SimulatedHost | undefined;
+let whileLoading: (() => SimulatedHost | undefined) | undefined;
+
+/** Returns the host that handles a call, or undefined if the original function does. */
+function currentHost(): SimulatedHost | undefined {
+  const host = active ?? whileLoading?.();
+  return host?.applies === true ? host : undefined;
+}
 
 /** Returns undefined in a browser. */
 const nodeModule = <Name extends keyof NodeModules>(name: Name): NodeModules[Name] | undefined =>
   globals.process?.getBuiltinModule?.(name) as NodeModules[Name] | undefined;
 
-function wrapperOf(original: HostFunction, substitute: Substitute): HostFunction {
-  const known = wrappers.get(original);
-  if (known !== undefined) return known;
+const originalOf = (given: HostFunction): HostFunction => Reflect.get(given, ORIGINAL) ?? given;
+
+const isModule = ({ path }: Owner): boolean => path[0]?.startsWith('node:') === true;
+
+function objectOf(owner: Owner): object | undefined {
+  if (isModule(owner)) return nodeModule(owner.path[0] as keyof NodeModules);
+  let object: object | undefined = globals;
+  for (const key of owner.path) object = object && Reflect.get(object, key);
+  return object;
+}
+
+/** Jest, Vitest and `node:test` give a mock this property, and Sinon the other. */
+const isMock = (given: object): boolean => 'isSinonProxy' in given || Reflect.get(given, 'mock') !== undefined;
+
+/** Recognises the fake timers of Jest and Vitest, and the mock `Date` of `node:test`. */
+const isFake = (given: object | undefined): boolean =>
+  given !== undefined && ('clock' in given || 'isFake' in given || 'isMock' in given);
+
+const hasFakeTimers = (): boolean => isFake(globals['Date']) || isFake(globals['setTimeout']);
+
+/** One property of the host. */
+class Slot {
+  private readonly key: string;
+  private readonly owner: Owner;
+  private readonly replacement: Replacement;
+  private readonly wrappers = new WeakMap<HostFunction, HostFunction>();
+  /** The host's own function, by which a later one is known to be a stub. */
+  private initial: HostFunction | undefined = undefined;
+
+  constructor(owner: Owner, key: string, replacement: Replacement) {
+    this.owner = owner;
+    this.key = key;
+    this.replacement = replacement;
+    // Node takes time to load crypto, so its functions are first seen in a run.
+    if (owner.isNative || replacement.isGetter || RANDOMNESS.includes(owner) || hasFakeTimers()) return;
+    const found: unknown = Reflect.get(objectOf(owner) ?? {}, key);
+    if (typeof found === 'function' && !isMock(found)) this.initial = originalOf(found as HostFunction);
+  }
+
+  /** Returns whether the caller of the run has put this function here. Fake timers are simulated like the real ones. */
+  private isStub(given: HostFunction): boolean {
+    const { owner, key } = this;
+    if (isMock(given)) return true;
+    if (standIns.has(given) || this.replacement.isGetter) return false;
+    const isRandom = RANDOMNESS.includes(owner);
+    if (hasFakeTimers() && !isRandom && owner !== CONSOLE) return false;
+    // A bound function also has no source text, but another name.
+    if (owner.isNative) return given.name !== key || !Function.prototype.toString.call(given).includes('[native code]');
+    if (isRandom && given.name !== key) return true;
+    return given !== (this.initial ??= given);
+  }
+
+  /** Returns `found` itself if it is a wrapper already, or a stub that is left alone. */
+  wrapperOf(found: HostFunction): HostFunction {
+    let wrapper = this.wrappers.get(found);
+    if (wrapper !== undefined) return wrapper;
+    const original = originalOf(found);
+    const { stubbed } = this.replacement;
+    if (!this.isStub(original)) wrapper = simulating(original, this.replacement);
+    else wrapper = stubbed === undefined ? found : watching(original, stubbed);
+    this.wrappers.set(found, wrapper).set(wrapper, wrapper);
+    return wrapper;
+  }
+
+  /** Replaces the property, and returns the function that restores it. */
+  replace(object: object): Undo | undefined {
+    if (this.replacement.isGetter) return this.replaceGetter(object);
+    const { key } = this;
+    const found: unknown = Reflect.get(object, key);
+    if (typeof found !== 'function') return undefined;
+    const wrapper = this.wrapperOf(found as HostFunction);
+    if (wrapper === found) return undefined;
+    const isOwn = Object.hasOwn(object, key);
+    if (!Reflect.set(object, key, wrapper)) return undefined;
+    // Libraries compare the constructor of an object with the global class.
+    const { prototype } = found as { prototype?: { constructor: unknown } };
+    const isClass = this.replacement.construct !== undefined && prototype?.constructor === found;
+    if (isClass) Reflect.set(prototype, 'constructor', wrapper);
+    return () => {
+      if (isClass) Reflect.set(prototype, 'constructor', found);
+      if (Reflect.get(object, key) !== wrapper) return;
+      if (isOwn) Reflect.set(object, key, found);
+      else Reflect.deleteProperty(object, key);
+    };
+  }
+
+  /** The wrappers of the functions in Node's modules stay, because updating their named imports is too slow for every run. */
+  staysReplaced(object: object): boolean {
+    return isModule(this.owner) && originalOf(Reflect.get(object, this.key)) === this.initial;
+  }
+
+  private replaceGetter(given: object): Undo | undefined {
+    const { key } = this;
+    const object: object = Object.hasOwn(given, key) ? given : (Object.getPrototypeOf(given) ?? given);
+    const found = Object.getOwnPropertyDescriptor(object, key)?.get as HostFunction | undefined;
+    const get = found && this.wrapperOf(found);
+    if (get === found || !Reflect.defineProperty(object, key, { get: get as HostFunction })) return undefined;
+    return () => Reflect.defineProperty(object, key, { get: found as HostFunction });
+  }
+}
+
+function simulating(original: HostFunction, { call, construct }: Replacement): HostFunction {
   const wrapper: HostFunction = new Proxy(original, {
-    get: (_, key) => (key === ORIGINAL ? original : Reflect.get(original, key)),
-    apply: (_, self, args) =>
-      active?.applies === true ? substitute(active, args, original.bind(self)) : Reflect.apply(original, self, args),
-    // Only Date is a constructor.
-    construct: (_, args, type) =>
-      Reflect.construct(
-        original,
-        args.length === 0 && active?.applies === true ? [active.unixMs] : args,
-        type === wrapper ? original : type,
-      ),
+    get: (_, key, self) => (key === ORIGINAL && self === wrapper ? original : Reflect.get(original, key)),
+    apply(_, self, args) {
+      const host = currentHost();
+      if (host === undefined) return Reflect.apply(original, self, args);
+      host.substitutions++;
+      return call(host, args, original, self);
+    },
+    construct(_, args, type) {
+      const host = construct && currentHost();
+      if (host !== undefined) host.substitutions++;
+      const own = host && construct?.(host, args, original);
+      return Reflect.construct(original, own ?? args, type === wrapper ? original : type);
+    },
   });
-  wrappers.set(original, wrapper).set(wrapper, wrapper);
   return wrapper;
 }
 
-/** These wrappers stay, because updating the named imports of Node's modules is too slow for every run. */
-function wrapCryptoModule(): void {
-  const module = nodeModule('crypto');
-  if (module === undefined) return;
-  let isChanged = false;
-  for (const key in CRYPTO) {
-    const current = module[key] as HostFunction;
-    const wrapper = wrapperOf(Reflect.get(current, ORIGINAL) ?? current, CRYPTO[key] as Substitute);
-    if (wrapper !== current) isChanged = Reflect.set(module, key, wrapper);
-  }
-  if (isChanged) nodeModule('module')?.syncBuiltinESMExports();
+function watching(stub: HostFunction, stubbed: Replacement['call']): HostFunction {
+  const wrapper: HostFunction = new Proxy(stub, {
+    get: (_, key, self) => (key === ORIGINAL && self === wrapper ? stub : Reflect.get(stub, key)),
+    apply(_, self, args) {
+      const host = currentHost();
+      return host === undefined ? Reflect.apply(stub, self, args) : stubbed(host, args, stub, self);
+    },
+    construct(_, args, type) {
+      const create = (): object => Reflect.construct(stub, args, type === wrapper ? stub : type);
+      // Only a `Date` without arguments reads the clock.
+      const host = args.length === 0 ? currentHost() : undefined;
+      return host === undefined ? create() : (stubbed(host, [], create, undefined) as object);
+    },
+  });
+  return wrapper;
 }
 
-/** A promise that is only created, such as a library's `whenReady`, is harmless. One has a parent after `then` or `await`. */
-function watchPromises(host: SimulatedHost): (() => void) | undefined {
-  const warn = (): void => host.warnAsync('a promise');
-  return nodeModule('v8')?.promiseHooks.createHook({
-    init: (_: unknown, parent: unknown) => parent !== undefined && warn(),
-    settled: warn,
+// The classes come after their methods, which are then found on the original.
+const OWNERS = [...RANDOMNESS, ...CLOCKS, ...LOCAL_FUNCTIONS, CONSOLE, GLOBAL_TIMERS, ...OTHER_CALLBACKS]
+  .toSorted((a, b) => b.path.length - a.path.length)
+  .map((owner) => ({ owner, slots: Object.entries(owner.replacements).map((entry) => new Slot(owner, ...entry)) }));
+
+const undos: Undo[] = [];
+let users = 0;
+
+/** Puts the wrappers in place, until the returned function and those of all earlier calls have been called. */
+function replaceFunctions(only?: Owner): Undo {
+  let hasChangedModule = false;
+  for (const { owner, slots } of OWNERS) {
+    const object = only === undefined || only === owner ? objectOf(owner) : undefined;
+    if (object === undefined) continue;
+    for (const slot of slots) {
+      const undo = slot.replace(object);
+      if (undo === undefined) continue;
+      if (slot.staysReplaced(object)) hasChangedModule = true;
+      else undos.push(undo);
+    }
+  }
+  if (hasChangedModule) nodeModule('node:module')?.syncBuiltinESMExports();
+  users++;
+  return () => {
+    if (--users === 0) while (undos.length > 0) undos.pop()?.();
+  };
+}
+
+/** Reports the promises and the other asynchronous resources of Node to the active run. */
+function watchCallbacks(): Undo {
+  const stop = nodeModule('node:v8')?.promiseHooks.createHook({
+    init: (promise: object, parent: unknown) => active?.dropped.promiseCreated(promise, parent),
+    settled: (promise: object) => active?.dropped.promiseSettled(promise),
   });
+  const hook = nodeModule('node:async_hooks')?.createHook({
+    init: (_id: number, type: string, _trigger: number, resource: object) =>
+      active?.dropped.resourceCreated(type, resource),
+  });
+  hook?.enable();
+  return () => {
+    hook?.disable();
+    stop?.();
+  };
+}
+
+/** Redirects the host's functions to `host` until the returned function is called. */
+export function interceptHost(host: SimulatedHost): () => void {
+  const outer = active;
+  const FakeDate = globals['Date'] as new () => { getTime(): number };
+  if (isFake(FakeDate)) host.fakeEpochMs = outer?.fakeEpochMs ?? new FakeDate().getTime();
+  const restore = replaceFunctions(host.isBesidePrograms ? GLOBAL_TIMERS : undefined);
+  const stopWatching = outer === undefined && !host.isBesidePrograms ? watchCallbacks() : undefined;
+  active = host;
+  return () => {
+    active = outer;
+    stopWatching?.();
+    restore();
+  };
 }
 
 /**
- * Replaces the host's functions until the returned function is called. Without a `host` they behave as usual, which is for
- * loading code that may keep references to them. `isComplete` adds those that take time to load: crypto and promises.
+ * Like `interceptHost`, for the time in which a scenario's file is loaded. Other code can run meanwhile, so `hostOf` returns a
+ * host only for the file's own.
  */
-export function interceptHost(host: SimulatedHost | undefined, isComplete: boolean): () => void {
-  const undo: (() => unknown)[] = [];
-  const replace = (owner: object | undefined, substitutes: Substitutes): void => {
-    if (owner === undefined) return;
-    for (const key in substitutes) {
-      const original: unknown = Reflect.get(owner, key);
-      if (typeof original !== 'function') continue;
-      const wrapper = wrapperOf(original as HostFunction, substitutes[key] as Substitute);
-      if (wrapper !== original && Reflect.set(owner, key, wrapper))
-        undo.push(() => Reflect.get(owner, key) === wrapper && Reflect.set(owner, key, original));
-    }
-  };
-  for (const [path, substitutes] of OWNERS)
-    replace(
-      path.reduce<object | undefined>((owner, key) => owner && Reflect.get(owner, key), globals),
-      substitutes,
-    );
-  if (isComplete) {
-    wrapCryptoModule();
-    replace(globals['crypto'], WEB_CRYPTO);
-  }
-  if (host !== undefined) {
-    const outer = active;
-    active = host;
-    undo.push(() => (active = outer));
-    const stop = isComplete ? watchPromises(host) : undefined;
-    if (stop !== undefined) undo.push(stop);
-  }
-  return () => {
-    for (const step of undo.toReversed()) step();
-  };
+export function interceptLoading(hostOf: () => SimulatedHost | undefined): () => void {
+  whileLoading = hostOf;
+  return replaceFunctions();
 }

@@ -81,6 +81,8 @@ export class NodeClock {
    * recorded.
    */
   readonly turns: ClockTurn[] | undefined;
+  /** The true time at which the node's process started, and both readings at that time. */
+  start: { readonly at: Micros; readonly monotonic: number; readonly wall: number };
 
   /** If `kept` is true, the clock records its changes. */
   constructor(virtual: { readonly now: Micros }, options: ClockOptions = {}, kept = false) {
@@ -91,6 +93,7 @@ export class NodeClock {
     this.wallSegment = new Segment(options.offset ?? 0, 1 + this.drift);
     const { offset = 0 } = options;
     const rate = 1 + this.drift;
+    this.start = { at: 0, monotonic: 0, wall: offset };
     // The clock is created lazily, possibly long after the start, so the first entry is for time 0.
     this.turns = kept ? (offset === 0 && rate === 1 ? [] : [[0, 0, offset, rate, rate]]) : undefined;
   }
@@ -105,6 +108,13 @@ export class NodeClock {
   get wall(): number {
     if (this.wallEffects.length > 0) credit(this.wallEffects);
     return this.wallSegment.read(this.virtual.now) + this.affectedReads;
+  }
+
+  /** Notes that a new process starts. This is no effect of a clock fault. */
+  restart(): void {
+    const { now } = this.virtual;
+    const wall = this.wallSegment.read(now) + this.affectedReads;
+    this.start = { at: now, monotonic: this.monotonicSegment.read(now), wall };
   }
 
   /** The wall clock's offset from true time as NTP measures it, in µs. Actors must not read it. */

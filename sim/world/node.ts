@@ -435,7 +435,7 @@ export class Node {
   }
 
   processStarted(): void {
-    this.processes++;
+    if (this.processes++ > 0) this.clock.restart();
     this.hasExited = false;
     this.awaitsRestart = false;
     this.isStopping = false;

@@ -8,6 +8,7 @@ import { current, isDraft } from 'immer';
 import { builtInTypeOf, copyBuiltIn } from '../base/built-in.ts';
 import { isOpaque } from '../base/json.ts';
 import { isObject } from '../base/objects.ts';
+import type { NodeRef } from './actor.ts';
 import { CallError } from './call-error.ts';
 import { isInstance, isNodeRef } from './user-objects.ts';
 import { untracked } from './write-tracker.ts';
@@ -19,9 +20,51 @@ const MAX_RECURSION = 50;
 /** Returns the data that stands for an object with methods. */
 type Flatten = (instance: object) => unknown;
 
+const BOXES = ['Boolean', 'Number', 'String', 'BigInt'];
+const ERRORS = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError, Error];
+
+/** Adds the named fields of an array to its copy, and returns whether it may have any. Listing the keys is slow. */
+function withFields(source: readonly unknown[], copy: unknown[]): boolean {
+  // A hole could make up for a field in the count.
+  if (Object.values(source).length === source.length && !source.includes(undefined)) return false;
+  Object.defineProperties(copy, ownFields(source));
+  return true;
+}
+
+const ownFields = (source: object): PropertyDescriptorMap =>
+  Object.fromEntries(
+    Object.entries(source).map(([key, value]) => [
+      key,
+      { value, writable: true, enumerable: true, configurable: true },
+    ]),
+  );
+
+/** A small Buffer is a part of a pool that holds unrelated data, so only its own bytes are copied. */
+const isBuffer = (view: ArrayBufferView): boolean => 'readUInt8' in view;
+
+/** Returns the view's class, or for a subclass the built-in one, whose constructor has the usual parameters. */
+function builtInClassOf(view: ArrayBufferView): new () => object {
+  const name = builtInTypeOf(view);
+  let type = view.constructor;
+  while (type.name !== name && Object.getPrototypeOf(type) !== null) type = Object.getPrototypeOf(type);
+  return type as new () => object;
+}
+
+const isBuiltInError = (error: object): boolean => ERRORS.some(({ name }) => name === error.constructor.name);
+
+/** As in `structuredClone`, the class follows from the name. The copy also has the public fields, such as `code`. */
+function errorLike(source: object): Error {
+  const { name, message, stack, cause } = source as Error;
+  const Type = ERRORS.find((type) => type.name === name) ?? Error;
+  const copy = new Type(Object.hasOwn(source, 'message') ? message : undefined, 'cause' in source ? { cause } : {});
+  Reflect.set(copy, 'stack', stack);
+  return Object.defineProperties(copy, ownFields(source));
+}
+
 export class PayloadCopier {
   /** The number of objects in the last payload. */
   objects = 0;
+  private readonly nodes: readonly { readonly ref: NodeRef }[];
   private readonly mayHaveProxies: boolean;
   private originals: Set<object> | undefined = undefined;
   private flatten: Flatten | undefined = undefined;
@@ -32,7 +75,8 @@ export class PayloadCopier {
   /** The copies whose children are still those of the source. */
   private readonly unfinished: object[] = [];
 
-  constructor(isRecorded: boolean) {
+  constructor(nodes: readonly { readonly ref: NodeRef }[], isRecorded: boolean) {
+    this.nodes = nodes;
     this.mayHaveProxies = isRecorded;
   }
 
@@ -57,7 +101,7 @@ export class PayloadCopier {
   private any(given: unknown): unknown {
     if (!isObject(given)) return given;
     const value = this.mayHaveProxies ? this.withoutProxy(given) : given;
-    if (!Array.isArray(value) && isNodeRef(value)) return value;
+    if (!Array.isArray(value) && isNodeRef(value, this.nodes)) return value;
     const known = this.find(value);
     if (known !== undefined) return known;
     if (this.depth < MAX_RECURSION) {
@@ -73,9 +117,14 @@ export class PayloadCopier {
     const copy = source.slice();
     this.remember(source, copy);
     this.depth++;
-    for (let i = 0; i < copy.length; i++) if (typeof copy[i] === 'object') copy[i] = this.any(copy[i]);
+    this.finishList(copy, withFields(source, copy));
     this.depth--;
     return copy;
+  }
+
+  private finishList(copy: unknown[], hasFields: boolean): void {
+    if (hasFields) this.finishFields(copy);
+    else for (let i = 0; i < copy.length; i++) if (typeof copy[i] === 'object') copy[i] = this.any(copy[i]);
   }
 
   private record(source: object): unknown {
@@ -109,21 +158,34 @@ export class PayloadCopier {
   }
 
   private shallow(value: object): unknown {
-    if (Array.isArray(value)) return this.begin(value.slice());
+    if (Array.isArray(value)) {
+      const copy = value.slice();
+      withFields(value, copy);
+      return this.begin(copy);
+    }
     const { flatten } = this;
     if (flatten !== undefined && isOpaque(value)) return this.any(value.snapshot());
     if (value.constructor === Object) return this.begin({ ...value });
+    if (ArrayBuffer.isView(value) && !isBuffer(value)) return this.view(value);
     const builtIn = copyBuiltIn(value);
     if (builtIn !== undefined) return builtIn;
+    const type = builtInTypeOf(value);
+    if (BOXES.includes(type)) return Object(value.valueOf());
+    if (type === 'Error' && (flatten !== undefined || isBuiltInError(value))) return this.begin(errorLike(value));
     if (isInstance(value) && flatten === undefined) {
       if (!(value instanceof CallError && isObject(value.detail))) return value;
       return new CallError(value.kind, value.code, value.message, value.definite, this.any(value.detail));
     }
-    const type = builtInTypeOf(value);
     if (type === 'Map') return this.begin(new Map(value as Map<unknown, unknown>));
     if (type === 'Set') return this.begin(new Set(value as Set<unknown>));
     if (isInstance(value)) return this.any(flatten?.(value));
     return this.begin(Object.setPrototypeOf({ ...value }, Object.getPrototypeOf(value)));
+  }
+
+  /** Views of one buffer get views of one copy. */
+  private view(source: ArrayBufferView): object {
+    const size = 'length' in source ? source.length : source.byteLength;
+    return Reflect.construct(builtInClassOf(source), [this.any(source.buffer), source.byteOffset, size]);
   }
 
   private begin(copy: object): object {
@@ -132,9 +194,7 @@ export class PayloadCopier {
   }
 
   private finish(copy: object): void {
-    if (Array.isArray(copy)) {
-      for (let i = 0; i < copy.length; i++) if (typeof copy[i] === 'object') copy[i] = this.any(copy[i]);
-    } else if (copy instanceof Map) {
+    if (copy instanceof Map) {
       const entries = [...copy];
       copy.clear();
       for (const [key, item] of entries) copy.set(this.any(key), this.any(item));
@@ -143,11 +203,17 @@ export class PayloadCopier {
       copy.clear();
       for (const item of items) copy.add(this.any(item));
     } else {
-      const record = copy as Record<string, unknown>;
-      for (const key in record) {
-        const field = record[key];
-        if (isObject(field)) record[key] = this.any(field);
-      }
+      this.finishFields(copy);
+      if (builtInTypeOf(copy) === 'Error' && Object.hasOwn(copy, 'cause') && !Object.keys(copy).includes('cause'))
+        Reflect.set(copy, 'cause', this.any((copy as Error).cause));
+    }
+  }
+
+  private finishFields(copy: object): void {
+    const record = copy as Record<string, unknown>;
+    for (const key in record) {
+      const field = record[key];
+      if (isObject(field)) record[key] = this.any(field);
     }
   }
 

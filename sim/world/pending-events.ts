@@ -3,6 +3,7 @@ import { NEVER, type Micros } from '../base/time.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import { CallOp, type Response } from './call.ts';
 import type { OrderRules } from './director.ts';
+import { TimerWait } from './host-timer.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
 import { isPooled } from './pooled-connections.ts';
@@ -198,6 +199,7 @@ export function eventText(world: World, { kind, node, a, from, payload }: Pendin
   const receiver = world.nodes[node];
   if (receiver === undefined) return 'the world: a fault, a restart, a retransmission';
   if (kind === EventKind.timer) return `timer ${receiver.actor.timerNames[a]} of ${receiver.id}`;
+  if (payload instanceof TimerWait) return `timer ${payload.name} of ${receiver.id}`;
   if (kind === EventKind.wake) {
     return payload instanceof CallOp
       ? `timeout of ${receiver.id} for ${payload.message} to ${payload.to.id}`

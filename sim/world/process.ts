@@ -97,7 +97,9 @@ export function closeSockets(world: World, applies: (client: Node, server: Node)
 /** Runs a step outside the handling of a message or timer. */
 function act(world: World, node: Node, step: (state: unknown) => void): void {
   world.steps?.touch(node);
-  world.begin(node, step);
+  const { host } = world.guards;
+  if (host === undefined) world.begin(node, step);
+  else host.runOn(node, () => world.begin(node, step));
   world.drain();
   world.guards.sharedState.handled(node);
   world.trace?.phase(node, world.queue.currentCause);

@@ -3,7 +3,8 @@
  *
  * Copying every state would break closures and `===`, so this is copy-on-write. It saves the contents of each object at
  * boot. If a shared object changes, its other holders and later incarnations get a copy of the saved contents, and the run
- * warns. A later run gets the object itself, with those contents restored.
+ * warns. A later run gets the object itself. If it is still as the last run left it, those contents are restored, with a
+ * warning. Otherwise the caller has changed it, and it stays as it is.
  */
 import { builtInTypeOf, copyBuiltIn } from '../base/built-in.ts';
 import { isObject } from '../base/objects.ts';
@@ -18,8 +19,17 @@ const MAX_OBJECTS = 200;
 /** Shared contents up to this length are compared after each event. Longer ones are compared at boot and at the end. */
 const MAX_WATCHED = 128;
 
-/** The initial contents of the objects that earlier runs have changed. It only serves to undo their effects. */
-const changedByRuns = new WeakMap<object, Contents>();
+/** The number of objects that are compared to tell whether the caller has changed what a run left in an object. */
+const MAX_LEFT = 8;
+
+interface Change {
+  readonly initial: Contents;
+  /** The contents at the end of the run: those of the object, and of the first objects that the run has put into it. */
+  readonly left: ReadonlyMap<object, Contents>;
+}
+
+/** The objects that earlier runs have changed. It only serves to undo their effects. */
+const changedByRuns = new WeakMap<object, Change>();
 
 interface Place {
   readonly value: object;
@@ -45,6 +55,7 @@ export class SharedState {
   /** By node index, the shared objects to compare after its events. */
   private readonly watched: Set<Shared>[] = [];
   private readonly found = new Map<string, ActorWarning>();
+  private readonly restored: ActorWarning[] = [];
 
   /** Called with the state that `init` or `recover` has just returned. */
   adopt(node: Node): void {
@@ -55,11 +66,7 @@ export class SharedState {
         known.push(place);
         return [];
       }
-      const initial = changedByRuns.get(value);
-      if (initial !== undefined) {
-        setContents(value, initial);
-        changedByRuns.delete(value);
-      }
+      this.restore(place, node);
       const contents = contentsOf(value);
       this.saved.set(value, { contents, owner: node });
       return contents;
@@ -85,13 +92,41 @@ export class SharedState {
   warnings(): readonly ActorWarning[] {
     for (const shared of this.shared.values())
       if (shared.holders.size > 1 && this.hasChanged(shared)) this.warn(shared, false);
-    return [...this.found.values()];
+    // An object that nodes share has its warning in every run, including the first.
+    const shared = [...this.found.values()];
+    return [
+      ...shared,
+      ...this.restored.filter(({ subject }) => !shared.some((one) => subject.startsWith(one.subject))),
+    ];
   }
 
   /** Called when the run has ended. */
   release(): void {
     for (const [value, { contents }] of this.saved)
-      if (!hasContents(value, contents)) changedByRuns.set(value, contents);
+      if (!hasContents(value, contents)) changedByRuns.set(value, { initial: contents, left: this.leftIn(value) });
+  }
+
+  private leftIn(changed: object): Change['left'] {
+    const left = new Map([[changed, contentsOf(changed)]]);
+    for (const contents of left.values()) {
+      for (let i = 0; i < contents.length && left.size < MAX_LEFT; i++) {
+        const item = contents[i];
+        if (isObject(item) && !this.saved.has(item) && !left.has(item)) left.set(item, contentsOf(item));
+      }
+    }
+    return left;
+  }
+
+  /** Undoes what the last run did to an object, unless the caller has changed it since. */
+  private restore(place: Place, { role }: Node): void {
+    const change = changedByRuns.get(place.value);
+    if (change === undefined) return;
+    changedByRuns.delete(place.value);
+    if (![...change.left].every(([part, contents]) => hasContents(part, contents))) return;
+    const path = pathOf(place);
+    setContents(place.value, change.initial);
+    const text = `${path} of ${role} outlives a run, and had the changes of the last one. Orrery undid them: create it inside init and recover`;
+    this.restored.push(actorWarning('shared-state', `${role}: ${path}`, undefined, text));
   }
 
   private share(place: Place, node: Node): void {
@@ -179,7 +214,7 @@ function walk(node: Node, visit: (place: Place) => Contents): void {
     const isInternal = parent.isInternal || (parent.value !== state && isInstance(parent.value));
     for (let i = 0; i < contents.length && places.length < MAX_OBJECTS; i++) {
       const value = contents[i];
-      if (!isObject(value) || isNodeRef(value) || seen.includes(value)) continue;
+      if (!isObject(value) || isNodeRef(value, node.world.nodes) || seen.includes(value)) continue;
       if (isInstance(value) && (isInternal || isEngineObject(value, node))) continue;
       seen.push(value);
       places.push({ value, parent, isInternal });

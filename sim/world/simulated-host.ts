@@ -1,30 +1,63 @@
 /**
- * The time, randomness and console that ordinary code gets during a run. A handler gets those of its node. Other code, such
- * as a check that reads a library's object, gets true time and a separate stream.
+ * The time and randomness that ordinary code gets during a run. A handler gets those of its node. Other code, such as `build`
+ * or a check that reads a library's object, gets true time and a separate stream.
  */
-import { canonicalJson } from '../base/json.ts';
-import { isObject } from '../base/objects.ts';
+import { hasFullHost } from '../base/behaviour.ts';
+import { valueAt } from '../base/collections.ts';
 import { sourceLine } from '../base/source-line.ts';
-import type { Micros } from '../base/time.ts';
+import { ms, type Micros } from '../base/time.ts';
 import { RandomStream } from '../random/stream.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
+import { DroppedCallbacks } from './dropped-callbacks.ts';
+import type { HostTimer } from './host-timer.ts';
 import type { Node } from './node.ts';
-import type { PrintedLine } from './output.ts';
-import { Snapshots } from './snapshots.ts';
 import type { World } from './world.ts';
 
 /** 2030-01-01T00:00:00Z, the default start of programs too. */
 const EPOCH_MS = 1_893_456_000_000;
-/** The number of calls of each asynchronous function whose source is looked up. */
-const TRACED_CALLS = 4;
+
+/**
+ * Code takes no virtual time, so a loop that waits for the clock would never end. After `freeReads` reads in one event, each
+ * further read advances the reader's clocks by `step`. The run warns once they are `noticeable` ahead.
+ */
+const BUSY_WAIT = { freeReads: 10_000, step: 10, noticeable: ms(1) } as const;
+const BUSY_WAIT_TEXT = `a loop waits for the clock, which stands still within an event. After ${BUSY_WAIT.freeReads} reads, Orrery added ${BUSY_WAIT.step} µs for each: use a timer, or limit the loop by a count`;
+const FAKE_TIMERS_TEXT =
+  "the test runner's fake timers are installed, so the run starts at their date, and its clocks and timers then follow virtual time: use real timers to start in 2030";
+
+/** How often a node, or the code outside the nodes, has read a clock in the current event. */
+interface Reader {
+  event: number;
+  reads: number;
+  /** The true time that its busy-waiting has reached. */
+  busyUntil: Micros;
+}
 
 export class SimulatedHost {
-  readonly warnings: ActorWarning[] = [];
-  private readonly world: World;
+  readonly world: World;
+  readonly dropped = new DroppedCallbacks(this);
+  /** The pending timers that have been converted to a number. */
+  readonly timersById = new Map<number, HostTimer>();
+  lastTimerId = 0;
+  /** The number of calls that a simulated function has handled. */
+  substitutions = 0;
+  /** The time that the test runner's fake timers show, if they are installed. */
+  fakeEpochMs: number | undefined = undefined;
+  /** The node whose state a check has read last. */
+  lastRead: Node | undefined = undefined;
+  /** Set if the world has programs, which replace the host's functions in their own way. */
+  readonly isBesidePrograms: boolean;
+  /** Set after the last event, while the checks finish. */
+  hasEnded = false;
+  private running: Node | undefined = undefined;
+  private readonly found = new Map<string, ActorWarning>();
   private readonly streams = new Map<Node | undefined, RandomStream>();
+  private readonly lowStreams = new Map<Node | undefined, RandomStream>();
+  private readonly readers = new Map<Node | undefined, Reader>();
 
-  constructor(world: World) {
+  constructor(world: World, isBesidePrograms = false) {
     this.world = world;
+    this.isBesidePrograms = isBesidePrograms;
   }
 
   /** The node whose code is running. */
@@ -32,62 +65,117 @@ export class SimulatedHost {
     const { world } = this;
     if (world.guards.isObserving) return undefined;
     const isHandling = world.inStep || world.sender >= 0;
-    return world.runningFlow?.node ?? world.booting ?? (isHandling ? world.nodes[world.queue.node] : undefined);
+    const handling = isHandling ? world.nodes[world.queue.node] : undefined;
+    return world.runningFlow?.node ?? this.running ?? world.booting ?? handling;
   }
 
-  /** Outside handlers, a world of the library's models leaves the host as it is. */
+  /** Whether the code that is running gets the simulated functions. */
   get applies(): boolean {
-    return this.world.guards.hasCustomActors || this.node !== undefined;
+    return !this.isBesidePrograms || this.node?.guard !== undefined;
+  }
+
+  /** Runs a node's code that is neither a handler nor a flow. */
+  runOn(node: Node, act: () => void): void {
+    const outer = this.running;
+    this.running = node;
+    try {
+      act();
+    } finally {
+      this.running = outer;
+    }
+  }
+
+  /** Called after the last event. */
+  end(): void {
+    this.world.checkTimers?.fireUntil(this.world.now);
+    this.hasEnded = true;
   }
 
   get unixMs(): number {
-    return EPOCH_MS + Math.floor((this.node?.clock.wall ?? this.world.now) / 1_000);
+    const { node } = this;
+    return this.epochMs + Math.floor(((node?.clock.wall ?? this.world.now) + this.leadOf(node)) / 1_000);
   }
 
+  /** The time since the process started. A check counts like the node whose objects it reads, but in true time. */
   get monotonic(): Micros {
-    return Math.floor(this.node?.clock.monotonic ?? this.world.now);
+    const { node, world } = this;
+    const start = node === undefined ? this.lastRead?.clock.start.at : node.clock.start.monotonic;
+    const reading = (node?.clock.monotonic ?? world.now) + this.leadOf(node);
+    return Math.floor(reading - (hasFullHost(world.behaviour) ? (start ?? 0) : 0));
+  }
+
+  /** The wall-clock time at which `monotonic` was 0, in milliseconds since 1970. */
+  get timeOrigin(): number {
+    return this.epochMs + (this.node?.clock.start.wall ?? this.lastRead?.clock.start.at ?? 0) / 1_000;
+  }
+
+  private get epochMs(): number {
+    if (this.fakeEpochMs !== undefined) this.warn('host-time', 'fake timers', FAKE_TIMERS_TEXT);
+    return this.fakeEpochMs ?? EPOCH_MS;
+  }
+
+  /** Counts a read of a clock, and returns the time by which busy-waiting has put the reader ahead. */
+  private leadOf(node: Node | undefined): Micros {
+    const { now, queue, guards } = this.world;
+    if (guards.isObserving) return 0;
+    const reader = valueAt(this.readers, node, newReader);
+    if (reader.event !== queue.sequence) {
+      reader.event = queue.sequence;
+      reader.reads = 0;
+      // A node's clocks must not go back, but each evaluation of a check starts from true time.
+      if (node === undefined) reader.busyUntil = 0;
+    }
+    if (++reader.reads > BUSY_WAIT.freeReads) {
+      reader.busyUntil = Math.max(reader.busyUntil, now) + BUSY_WAIT.step;
+      if (reader.busyUntil - now >= BUSY_WAIT.noticeable) this.warn('host-time', 'busy wait', BUSY_WAIT_TEXT);
+    }
+    return Math.max(0, reader.busyUntil - now);
   }
 
   /** It is not `ctx.random`, so that a library does not change the actor's own samples. */
   get random(): RandomStream {
+    return this.streamOf(this.streams, 'host');
+  }
+
+  /** Supplies the low bits of `Math.random`, because a sample has only 32. */
+  get lowBits(): RandomStream {
+    return this.streamOf(this.lowStreams, 'host-low-bits');
+  }
+
+  private streamOf(streams: Map<Node | undefined, RandomStream>, name: string): RandomStream {
     const { node, world } = this;
-    const known = this.streams.get(node);
+    const known = streams.get(node);
     if (known?.seed === world.seed) return known;
-    const stream = new RandomStream(world.seed, node === undefined ? 'host' : `host/${node.id}`);
-    this.streams.set(node, stream);
+    const stream = new RandomStream(world.seed, node === undefined ? name : `${name}/${node.id}`);
+    streams.set(node, stream);
     return stream;
   }
 
-  print(stream: PrintedLine['stream'], values: readonly unknown[]): void {
-    const { node, world } = this;
-    if (world.isScreening || world.guards.isObserving) return;
-    const text = formatted(values, new Snapshots(node ?? (world.nodes[0] as Node)));
-    world.output.print({ at: world.now, node: node?.id ?? '(checks)', stream, text });
-    if (node !== undefined) world.trace?.at('note', node, `${stream}: ${text}`, world.queue.currentCause);
-  }
-
-  /** Warns that a handler uses a promise or a timer of the host. */
-  warnAsync(name: string): void {
-    const { node, warnings } = this;
-    if (node === undefined || warnings.filter(({ subject }) => subject === name).length >= TRACED_CALLS) return;
+  /** Returns the current stack. The user's line may be below many frames of a library. */
+  site(): Error {
     const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
-    // The user's line may be below many frames of a library.
     Reflect.set(Error, 'stackTraceLimit', 40);
-    const site = new Error(name);
+    const site = new Error('a call of the host');
     Reflect.set(Error, 'stackTraceLimit', limit);
-    // `process.stdout.write` defers its own clean-up.
-    if (site.stack?.includes('node:internal/streams/writable') === true) return;
-    const text = `an actor or its library uses ${name}, whose callback cannot run during a simulation, so the verdicts may be wrong: use a flow or ctx.setTimer, or run asynchronous code as a program with machines()`;
-    warnings.push(actorWarning('host-async', name, sourceLine(site), text));
+    return site;
+  }
+
+  /** Warns once about each subject, with the line of its first use. */
+  warn(code: 'host-random' | 'host-time', subject: string, text: string): void {
+    if (this.found.has(subject) || this.world.guards.isObserving) return;
+    this.found.set(subject, actorWarning(code, subject, sourceLine(this.site()), text));
+  }
+
+  warnOfStub(code: 'host-random' | 'host-time', name: string): void {
+    const source = code === 'host-random' ? 'the seed' : "the node's clock";
+    const text = `${name} is replaced by a stub or a spy, so it does not follow ${source}, and the run may not repeat: restore it before the run`;
+    this.warn(code, name, text);
+  }
+
+  /** Call it only after the last event. */
+  warnings(): readonly ActorWarning[] {
+    return [...this.found.values(), ...this.dropped.warnings()];
   }
 }
 
-/** Formats the arguments of `console.log`. Objects become JSON, which is the same on every host. */
-function formatted(values: readonly unknown[], snapshots: Snapshots): string {
-  const [first, ...rest] = values.length === 0 ? [''] : values;
-  const show = (value: unknown): string =>
-    isObject(value) && !(value instanceof Error) ? canonicalJson(snapshots.take(value)) : String(value);
-  const substitute = (mark: string): string => (rest.length === 0 ? mark : mark === '%%' ? '%' : show(rest.shift()));
-  const head = typeof first === 'string' ? first.replace(/%[sdifjoO%]/g, substitute) : show(first);
-  return [head, ...rest.map(show)].join(' ');
-}
+const newReader = (): Reader => ({ event: -1, reads: 0, busyUntil: 0 });

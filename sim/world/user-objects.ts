@@ -2,9 +2,9 @@
 import { builtInTypeOf } from '../base/built-in.ts';
 import type { NodeRef } from './actor.ts';
 
-/** A `NodeRef` keeps its identity, so that `===` works on it. `isFrozen` is slow, so it comes last. */
-export const isNodeRef = (value: Partial<NodeRef>): boolean =>
-  typeof value.index === 'number' && typeof value.id === 'string' && Object.isFrozen(value);
+/** A `NodeRef` keeps its identity, so that `===` works on it. */
+export const isNodeRef = (value: Partial<NodeRef>, nodes: readonly { readonly ref: NodeRef }[]): boolean =>
+  typeof value.index === 'number' && nodes[value.index]?.ref === value;
 
 /** Returns false for the records, arrays, Maps and Sets of any realm. */
 export function isInstance(value: object): boolean {

@@ -18,6 +18,7 @@ import { Digest } from '../trace/digest.ts';
 import type { Actor, Flow, NodeRef } from './actor.ts';
 import { type CallOp, Response, badVersionResponse } from './call.ts';
 import type { CallError } from './call-error.ts';
+import type { CheckTimers } from './check-timers.ts';
 import { CompiledActor, MessageNames, type TimerStep } from './compiled-actor.ts';
 import { countInFlight } from './conservation.ts';
 import type { Context } from './context.ts';
@@ -83,6 +84,8 @@ export class World {
   logs: Logs | undefined = undefined;
   /** Present once an actor has published the endpoints of a service. */
   endpoints: Endpoints | undefined = undefined;
+  /** @internal Present once a check has set a timer. */
+  checkTimers: CheckTimers | undefined = undefined;
   /** Present while recording. */
   recorder: RecordedPath | undefined = undefined;
   trace: Tracer | undefined = undefined;
@@ -247,6 +250,7 @@ export class World {
     const { kind, node: index } = queue;
     if (this.tracer !== undefined) this.record();
     if (this.traffic !== undefined) this.traffic.tick();
+    if (this.checkTimers !== undefined) this.checkTimers.fireUntil(queue.now);
     if (!this.isScreening) this.digest.foldEvent(queue.at, kind, index, queue.a);
     if (kind === EventKind.control) {
       (queue.payload as Control).fire();

@@ -11,7 +11,7 @@ import { RequiredRecovery } from '../../sim/run/required-recovery.ts';
 import { applyVerdictRules, VERDICT_RULES } from '../../sim/run/verdict-rules.ts';
 
 const END = s(30);
-const CONDITIONS = 'extended early unloaded worsens baseline late idle missed unreachable dead gap'.split(' ');
+const CONDITIONS = 'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped'.split(' ');
 
 function verdictOf({ name, kind = 'always', group }, outcome) {
   const base = { check: name, id: name, kind, message: '', ...(group && { type: group, scope: name }) };
@@ -31,7 +31,12 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
     [START_UP_FAILURE]: () => when('dead', { at: 0, isAtBoot: true, reason: '' }),
     [SIMULATION_GAP]: () => when('gap', { at: s(10), reason: '' }),
   };
-  const world = { nodes: [{ id: 'api', actor: { spec } }], conditions: { extension: when('extended', { by: s(5) }) } };
+  const guards = { droppedCallback: () => when('dropped', { subject: 'a promise', message: '' }) };
+  const world = {
+    guards,
+    nodes: [{ id: 'api', actor: { spec } }],
+    conditions: { extension: when('extended', { by: s(5) }) },
+  };
   const view = { end: END, firstFaultAt: when('early', s(1)) ?? s(5) };
   const declared = own.map((check, i) => ({ name: `check ${i}`, ...check }));
   const recovery = new RequiredRecovery({ recovery: s(5) }, world, declared, s(10), END);
@@ -96,6 +101,7 @@ test('each rule makes every change of status that it declares, and no other', ()
 
 test.each([
   [['worsens', 'late'], 'check 0', 'worsening'],
+  [['dropped', 'late', 'idle'], 'check 0', 'dropped-callback'],
   [['late', 'idle'], 'check 0', 'fault-missed'],
   [['idle', 'missed'], 'check 0', 'no-progress'],
   [['late'], 'assertion', 'fault-missed'],

@@ -16,7 +16,7 @@ function* save(ctx) { yield* ctx.disk.fsync(); }
 function start(state, ctx) {
   ctx.send(ctx.self, 'take', { list: state.list });
   ctx.sleep(1);
-  setInterval(() => {}, 1);
+  process.cpuUsage();
   void (async () => {})();
   save(ctx);
 }

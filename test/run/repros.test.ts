@@ -31,7 +31,7 @@ test.each([
   expect(replay(withStatuses(now), reproOf(run(withStatuses(before)))).outcome).toBe(outcome);
 });
 
-const { v0_2, v0_3, v0_4, v0_5, v0_6, current } = Behaviour;
+const { v0_2, v0_3, v0_4, v0_5, v0_6, v0_7, current } = Behaviour;
 
 test.each([
   ['Node programs', { uses: { Node: '22' } }, [v0_2, v0_3, v0_4, v0_5, v0_6]],
@@ -40,7 +40,7 @@ test.each([
   ['a bundled scenario', {}, [v0_6, v0_6, v0_6, v0_6, v0_6]],
 ])('a repro of %s has the behaviour of its release', (_name, fields, behaviours) => {
   const repros = [2, 3, 4, 5, 6, 7, 10].map((minor) => ({ ...reproOf(passed), ...fields, engine: `0.${minor}.0` }));
-  const expected = [...behaviours, current, current];
+  const expected = [...behaviours, v0_7, current];
   expect(repros.map((repro) => behaviourOf(parseRepro(repro)))).toEqual(expected);
   expect(repros.map((repro) => behaviourOf(replay(passing, repro).result))).toEqual(expected);
 });

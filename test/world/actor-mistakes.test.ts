@@ -202,8 +202,6 @@ test.each([
   ['Promise.resolve', () => void Promise.resolve(1)],
   ['then', () => void new Promise(() => {}).then(() => {})],
   ['async', () => void (async () => {})()],
-  ['setTimeout', () => setTimeout(() => process.abort()).unref()],
-  ['setInterval', () => setInterval(() => process.abort())],
   ['queueMicrotask', () => queueMicrotask(() => {})],
   ['nextTick', () => process.nextTick(() => {})],
 ])('%s is reported once in a handler', (name, tick) => {

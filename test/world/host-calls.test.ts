@@ -1,6 +1,7 @@
 import crypto, { randomBytes, randomUUID } from 'node:crypto';
+import os from 'node:os';
 import { expect, test } from '@jest/globals';
-import { clockStep, finalState, run } from '../../sim/index.ts';
+import { clockStep, crash, finalState, run } from '../../sim/index.ts';
 import { ticking } from './ticking.ts';
 
 const START = Date.UTC(2030, 0);
@@ -22,6 +23,43 @@ test.each([
 ])('%s follows the node’s clock through a step', (_, read, second) => {
   const faults = [clockStep({ node: 'a', at: '15ms', by: '5s' })];
   expect(valuesOf(read, { faults }).slice(0, 2)).toEqual([10, second]);
+});
+
+test.each([
+  ['performance.now', () => performance.now()],
+  ['performance.mark', () => performance.mark('tick').startTime],
+  ['process.hrtime.bigint', () => Number(process.hrtime.bigint()) / 1e6],
+  ['process.uptime', () => process.uptime() * 1_000],
+  ['os.uptime', () => os.uptime() * 1_000],
+  ['performance.timeOrigin', () => Date.now() - performance.timeOrigin],
+])('%s counts from the start of the node’s process', (_, read) => {
+  const faults = [crash({ node: 'a', at: '25ms', for: '300ms' })];
+  expect(valuesOf(read, { faults }).slice(0, 4)).toEqual([10, 20, 10, 20]);
+  performance.clearMarks();
+});
+
+test('a check’s monotonic clock counts like that of the node whose state it has read', () => {
+  const since = (id) => finalState(id, (view) => view.state(id) && `${performance.now()}`);
+  const scenario = ticking(() => {}, { checks: [since('a'), since('b1')] });
+  const { verdicts } = run(scenario, { faults: [crash({ node: 'a', at: '100ms', for: '300ms' })] });
+  expect(verdicts.map(({ message }) => message)).toEqual(['500', '1000']);
+});
+
+test('Intl formats the node’s time if it gets no date', () => {
+  const read = () => {
+    const seconds = new Intl.DateTimeFormat('en', { year: 'numeric', fractionalSecondDigits: 3 });
+    return [seconds.format(), seconds.formatToParts()[0].value, seconds.format(Date.now())];
+  };
+  const [text, year, expected] = valuesOf(read)[0];
+  expect([text, year]).toEqual([expected, '2030']);
+});
+
+test.each([
+  ['process.cpuUsage', () => process.cpuUsage()],
+  ['performance.measure', () => performance.clearMeasures(performance.measure('tick').name)],
+  ['event.timeStamp', () => new Event('tick').timeStamp],
+])('%s is not simulated, and gets a warning', (subject, read) => {
+  expect(run(ticking(read)).actorWarnings).toMatchObject([{ code: 'host-time', subject }]);
 });
 
 test.each([
@@ -56,7 +94,17 @@ test('the console becomes the node’s output', () => {
 });
 
 test('the host’s functions are restored after a run that throws', () => {
-  const functions = () => [Math.random, Date.now, Date, console.log, setTimeout, performance.now];
+  const functions = () => [
+    Math.random,
+    Date.now,
+    Date,
+    console.log,
+    setTimeout,
+    performance.now,
+    Date.prototype.getHours,
+    Date.prototype.constructor,
+    Object.hasOwn(performance, 'now'),
+  ];
   const before = functions();
   expect(() => run(ticking((_, ctx) => ctx.setTimer('unknown', 1)))).toThrow();
   expect(functions()).toEqual(before);
@@ -100,18 +148,6 @@ test('a timer that a check sets is the host’s', async () => {
     result = run(ticking(() => {}, { checks }));
   });
   expect(result.actorWarnings).toBeUndefined();
-});
-
-test('a handler’s host timer has a handle that never keeps the process alive', () => {
-  const refs = new Set();
-  const tick = () =>
-    refs.add(
-      setTimeout(() => {})
-        .ref()
-        .hasRef(),
-    );
-  expect(run(ticking(tick)).actorWarnings).toMatchObject([{ code: 'host-async', subject: 'setTimeout()' }]);
-  expect(refs).toEqual(new Set([false]));
 });
 
 test('a run is the same without Node’s globals, as in a browser', () => {

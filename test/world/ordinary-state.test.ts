@@ -147,7 +147,7 @@ test('a copy has the same graph as that of structuredClone, and no object of the
   };
   const shapeOf = (root) =>
     objectsOf(root).map((one, _, all) => [one.constructor, childrenOf(one).map((child) => all.indexOf(child))]);
-  const copier = new PayloadCopier(false);
+  const copier = new PayloadCopier([], false);
   const graphs = fc.array(fc.tuple(fc.nat(3), fc.array(fc.nat())), { minLength: 1, maxLength: 60, size: 'max' });
   fc.assert(
     fc.property(graphs, (graph) => {

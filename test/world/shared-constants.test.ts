@@ -109,5 +109,5 @@ test('a buffer of the initial state may be transferred', () => {
   const constant = new ArrayBuffer(2);
   const kind = { read: (cell) => cell.byteLength, write: (cell) => structuredClone(cell, { transfer: [cell] }) };
   expect(play(kind, () => constant, [[0, 2]], 1)).toEqual({ reads: [[0]], codes: [] });
-  expect(play(kind, () => constant, [], 1).codes).toEqual([]);
+  expect(play(kind, () => constant, [], 1).codes).toEqual(['shared-state']);
 });

@@ -25,7 +25,7 @@ test('a flow gets the clocks and randomness of its node, and other code true tim
   expect(seen).toEqual([
     [true, ms(10), 510],
     [true, ms(10), 10],
-    [false, ms(20), 20],
+    [true, ms(20), 20],
   ]);
   expect(samples.size).toBe(3);
 });

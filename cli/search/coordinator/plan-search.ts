@@ -12,7 +12,7 @@ import { defaultBudget } from '../../../sim/search/trials/shrink-budget.ts';
 import { minimiseRunsFrom, requireInteger, seedFrom, timeFrom } from '../../args/parse-values.ts';
 import type { SearchArguments } from '../../args/search-options.ts';
 import { runsPrograms, shareOf, type SavedRepro, type SearchPlan, type Shard } from '../base/search-plan.ts';
-import { readKnownFindings } from '../files/known-file.ts';
+import { readKnownFindings } from '../../load/known-file.ts';
 
 export const DEFAULT_SCHEDULES = 1_000;
 /** The default time limit of a search of programs, which suits a pull request. */

@@ -1,6 +1,6 @@
 /** Reads the warnings that a project accepts. The parser is loaded only if it has such a file. */
 import type { WarningPolicy } from '../../../sim/base/warning.ts';
-import { findKnownFile } from './known-path.ts';
+import { findKnownFile } from '../../load/known-path.ts';
 
 /** @throws ConfigError if the file is invalid. */
 export async function warningPolicyOf(
@@ -8,7 +8,9 @@ export async function warningPolicyOf(
   { strict = false, known = true }: { readonly strict?: boolean; readonly known?: boolean },
 ): Promise<WarningPolicy> {
   const found =
-    known && findKnownFile(file) !== undefined ? (await import('./known-file.ts')).readKnownFile(file) : undefined;
+    known && findKnownFile(file) !== undefined
+      ? (await import('../../load/known-file.ts')).readKnownFile(file)
+      : undefined;
   const accepted = found?.warnings.flatMap(({ scenario: name, ...entry }) => (name === scenario.name ? entry : []));
   return { strict, accepted: accepted ?? [] };
 }

@@ -1,4 +1,5 @@
 /** Replaces the methods and classes of the realm while keeping their names and attributes. */
+import { standIns } from '../../../sim/base/stand-ins.ts';
 
 export type Method = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -15,6 +16,7 @@ export function replaceMethod(
   const value = wrap(original);
   defineProperty(value, 'name', { value: original.name });
   defineProperty(value, 'length', { value: original.length });
+  standIns.add(value);
   defineProperty(owner, name, { value });
 }
 
@@ -27,5 +29,6 @@ export function adjustArguments(owner: object, name: string, adjust: (args: unkn
     construct: (target, args, derived) => Reflect.construct(target, adjust(args), derived === value ? target : derived),
   });
   defineProperty(original.prototype as object, 'constructor', { value });
+  standIns.add(value);
   defineProperty(owner, name, { value });
 }

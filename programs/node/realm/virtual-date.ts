@@ -2,6 +2,8 @@
  * The `Date` of all machines. It is the host's class with the current machine's clock and time zone, so a date of one
  * machine is a date on any other.
  */
+import { localTexts, withUtcMark } from '../../../sim/base/local-time.ts';
+import { standIns } from '../../../sim/base/stand-ins.ts';
 import { replaceMethod, type Method } from './replace.ts';
 import { currentZone, type TimeZone } from './time-zone.ts';
 import { currentMachine } from './turn.ts';
@@ -13,17 +15,11 @@ const MINUTE = 60_000;
 
 export const virtualNow = (): number => currentMachine()?.wallMs() ?? hostNow();
 
-const ISO_DATE = /^([+-]\d{6}|\d{4})(-\d\d){0,2}$/;
-const ISO_LOCAL = /^[+-]?\d+(-\d\d){0,2}T\d\d:\d\d(:\d\d(\.\d+)?)?$/i;
-const NAMES_ZONE = /(?<![a-z])(z|utc?|gmt|[ecmp][sd]t)(?![a-z])|:\d+(\.\d+)?\s*([ap]m\s*)?[+-]\d/i;
-
 function parse(value: unknown): number {
   const text = `${value as string}`;
   const zone = currentZone();
-  if (zone === undefined || ISO_DATE.test(text)) return hostParse(text);
-  const bare = text.replace(/\(.*?(\)|$)/g, ' ');
-  if (NAMES_ZONE.test(bare)) return hostParse(text);
-  return zone.toUtc(hostParse(ISO_LOCAL.test(text) ? `${text}Z` : `${bare} 00:00 Z`.replace(/(:.*) 00:00 Z$/, '$1 Z')));
+  const marked = zone && withUtcMark(text);
+  return zone === undefined || marked === undefined ? hostParse(text) : zone.toUtc(hostParse(marked));
 }
 
 function argumentsFor(args: unknown[]): unknown[] {
@@ -41,6 +37,7 @@ export function virtualDateOf(Original: DateConstructor): DateConstructor {
   }
   const method = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true });
   const now = (): number => virtualNow();
+  standIns.add(Virtual).add(now).add(parse);
   return Object.defineProperties(Virtual, {
     prototype: { value: Original.prototype },
     name: { value: 'Date' },
@@ -56,17 +53,8 @@ export const VirtualDate: DateConstructor = virtualDateOf(HostDate);
 /** Returns a date whose UTC fields are the local fields of `time`. */
 const shifted = (zone: TimeZone, time: number): Date => new HostDate(time + zone.offsetAt(time));
 
-const twoDigits = (value: number): string => String(Math.floor(value)).padStart(2, '0');
-
-function describe(zone: TimeZone, time: number): { readonly date: string; readonly clock: string } {
-  const [weekday = '', day, month, year, clock] = toUTCString.call(shifted(zone, time)).split(' ');
-  const minutes = zone.offsetAt(time) / MINUTE;
-  const offset = `${minutes < 0 ? '-' : '+'}${twoDigits(Math.abs(minutes) / 60)}${twoDigits(Math.abs(minutes) % 60)}`;
-  return {
-    date: `${weekday.slice(0, 3)} ${month} ${day} ${year?.replace(/^-(\d+)/, (_, digits: string) => `-${digits.padStart(6, '0')}`)}`,
-    clock: `${clock} GMT${offset} (${zone.longName(time)})`,
-  };
-}
+const describe = (zone: TimeZone, time: number): readonly [date: string, time: string] =>
+  localTexts(toUTCString.call(shifted(zone, time)), zone.offsetAt(time) / MINUTE, zone.longName(time));
 
 const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds'];
 
@@ -99,7 +87,7 @@ export function localizeDates(prototype: Date): void {
     set('FullYear', zone, time, [new HostDate(UTC(year as number, 0)).getUTCFullYear()], date),
   );
   replace('getTimezoneOffset', (zone, time) => Math.trunc(-zone.offsetAt(time) / MINUTE) + 0);
-  replace('toDateString', (zone, time) => describe(zone, time).date);
-  replace('toTimeString', (zone, time) => describe(zone, time).clock);
-  replace('toString', (zone, time) => Object.values(describe(zone, time)).join(' '));
+  replace('toDateString', (zone, time) => describe(zone, time)[0]);
+  replace('toTimeString', (zone, time) => describe(zone, time)[1]);
+  replace('toString', (zone, time) => describe(zone, time).join(' '));
 }

@@ -182,6 +182,8 @@ class WorldView implements RunView {
 
   state<S>(ref: NodeRef | string): S | undefined {
     const node = this.node(ref);
+    const { host } = this.world.guards;
+    if (host !== undefined) host.lastRead = node;
     return node.status === 'up' || node.status === 'paused' ? (node.state as S) : undefined;
   }
 }

@@ -18,7 +18,7 @@ import type { Scenario } from '../../run/scenario.ts';
 import { VERSION } from '../../run/version.ts';
 import { directedDraws } from '../../world/directed-draws.ts';
 import { orderRules, type ChosenOrder, type OrderOptions, type OrderRules } from '../../world/director.ts';
-import { World } from '../../world/world.ts';
+import { withIdleWorld } from '../../run/world-of.ts';
 import { mergeCoverage, neverFired, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
 import { outcomeFrom, type SearchOutcome } from '../strategies/search.ts';
 import { attempt, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
@@ -286,6 +286,7 @@ function plannedFaults(
 ): FaultSchedule {
   if (given !== undefined) return schedule(given);
   const duration = scenario.duration(params);
-  const built = scenario.build({ world: new World({ seed }), params, duration });
-  return schedule(scenario.faults({ ...(built as object), params, duration }));
+  return withIdleWorld(seed, (world) =>
+    schedule(scenario.faults({ ...(scenario.build({ world, params, duration }) as object), params, duration })),
+  );
 }

@@ -1,8 +1,8 @@
 /** Finds the file of known findings and accepted warnings. */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { KNOWN_FILE } from '../../../reports/model/warning-sections.ts';
-import { findUp } from '../../host/find-up.ts';
+import { KNOWN_FILE } from '../../reports/model/warning-sections.ts';
+import { findUp } from '../host/find-up.ts';
 
 const NAMES = [KNOWN_FILE, KNOWN_FILE.replace(/yaml$/, 'yml')];
 

@@ -1,7 +1,7 @@
 /** Finds and reads the file in which a project lists its known findings. */
 import { isSeq, parseDocument, type Node } from 'yaml';
-import { dataOfYaml } from '../../../models/base/yaml-data.ts';
-import type { NemesisNode } from '../../../sim/faults/nemesis/topology.ts';
+import { dataOfYaml } from '../../models/base/yaml-data.ts';
+import type { NemesisNode } from '../../sim/faults/nemesis/topology.ts';
 import {
   isKnownWarning,
   parseKnownFindings,
@@ -9,10 +9,10 @@ import {
   type KnownFinding,
   type KnownSummary,
   type KnownWarning,
-} from '../../../sim/search/known/known-finding.ts';
-import { selectKnown } from '../../../sim/search/known/select.ts';
-import { readText } from '../../host/files.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
+} from '../../sim/search/known/known-finding.ts';
+import { selectKnown } from '../../sim/search/known/select.ts';
+import { readText } from '../host/files.ts';
+import type { LoadedScenario } from './load-scenario.ts';
 import { findKnownFile } from './known-path.ts';
 
 interface KnownFile {

@@ -1,0 +1,167 @@
+/** Finds the callbacks that a run has asked for and cannot call, such as the continuations of promises. */
+import { isObject } from '../base/objects.ts';
+import { sourceLine } from '../base/source-line.ts';
+import { ms, type Micros } from '../base/time.ts';
+import { actorWarning, type ActorWarning } from './actor-warning.ts';
+import type { SimulatedHost } from './simulated-host.ts';
+
+/** The subjects of the warning `host-async`. Users list them to accept it. */
+export const CALLBACK_KINDS = [
+  'a promise',
+  'queueMicrotask()',
+  'process.nextTick()',
+  'setTimeout()',
+  'setInterval()',
+  'setImmediate()',
+  'crypto.randomBytes()',
+  'crypto.randomFill()',
+  'crypto.randomInt()',
+  'I/O',
+] as const;
+
+export type CallbackKind = (typeof CALLBACK_KINDS)[number];
+
+/** The fields of the resources that `node:async_hooks` reports. */
+interface Resource {
+  readonly _destroyed?: boolean;
+  readonly _idleTimeout?: number;
+  readonly _repeat?: number | null;
+  /** Set on a job of `node:crypto` if it is asynchronous. */
+  readonly ondone?: unknown;
+  [Symbol.dispose]?(): void;
+}
+
+/** The resources that always have a callback, by their type in `node:async_hooks`. */
+const RESOURCES: Readonly<Record<string, CallbackKind>> = {
+  Microtask: 'queueMicrotask()',
+  TickObject: 'process.nextTick()',
+  FSREQCALLBACK: 'I/O',
+  GETADDRINFOREQWRAP: 'I/O',
+  PIPEWRAP: 'I/O',
+  PROCESSWRAP: 'I/O',
+  QUERYWRAP: 'I/O',
+  TCPSERVERWRAP: 'I/O',
+  TCPWRAP: 'I/O',
+  UDPWRAP: 'I/O',
+  WORKER: 'I/O',
+};
+
+/** The number of calls of each kind whose source is looked up. */
+const TRACED_CALLS = 4;
+
+const REWRITE = 'use a flow or a timer, or run asynchronous code as a program with machines()';
+const UNREAD = `a promise settles, but nothing can wait for it, so its result or its error is lost: ${REWRITE}`;
+const NO_NODE = 'start it in init or in a handler';
+const REAL_TIMER =
+  'call the global function itself, and neither a stub nor a reference that was saved before the run. The command line and assertHolds allow saved references';
+
+interface Request {
+  readonly kind: CallbackKind;
+  readonly site: Error | undefined;
+  readonly advice: string;
+  /** Returns false if the callback would not have been called before the end of the run. */
+  readonly isDue: (end: Micros) => boolean;
+}
+
+export class DroppedCallbacks {
+  private readonly host: SimulatedHost;
+  /** The callbacks that are dropped for certain, by kind. */
+  private readonly certain = new Map<CallbackKind, Request[]>();
+  /** The host's own timers and jobs, which may yet be cancelled or turn out to be synchronous. */
+  private readonly possible = new Map<object, Request>();
+  private promises: WeakSet<object> | undefined = undefined;
+  /** The first place at which a node has settled one of these promises. */
+  private settledAt: Error | undefined = undefined;
+  private tracedResources = 0;
+
+  constructor(host: SimulatedHost) {
+    this.host = host;
+  }
+
+  /** A check may use a promise to no effect, but `build` and the nodes are the system under test. */
+  private get isSystemCode(): boolean {
+    return this.host.node !== undefined || !this.host.world.running;
+  }
+
+  note(kind: CallbackKind, advice?: string): void {
+    const known = this.certain.get(kind) ?? [];
+    if (known.length >= TRACED_CALLS || !this.isSystemCode) return;
+    const site = this.host.site();
+    // `process.stdout.write` defers its own clean-up.
+    if (site.stack?.includes('node:internal/streams/writable') === true) return;
+    this.certain.set(kind, [...known, { kind, site, advice: advice ?? this.adviceFor(kind), isDue: () => true }]);
+  }
+
+  private adviceFor(kind: CallbackKind): string {
+    if (!kind.startsWith('set')) return REWRITE;
+    return this.host.world.running ? REAL_TIMER : NO_NODE;
+  }
+
+  /** A promise has a parent after `then` or `await`. One that is only created, such as a library's `whenReady`, is harmless. */
+  promiseCreated(promise: object, parent: unknown): void {
+    (this.promises ??= new WeakSet()).add(promise);
+    if (parent !== undefined) this.note('a promise');
+  }
+
+  /** Code outside the run may wait for a promise that is older than the run. */
+  promiseSettled(promise: object): void {
+    if (this.promises?.has(promise) !== true) this.note('a promise');
+    else if (this.host.node !== undefined) this.settledAt ??= this.host.site();
+  }
+
+  /** Called for each asynchronous resource that Node creates during the run. */
+  resourceCreated(type: string, resource: Resource): void {
+    const kind = RESOURCES[type];
+    if (kind !== undefined) return this.note(kind);
+    const { world } = this.host;
+    if ((type === 'Timeout' || type === 'Immediate') && !world.guards.isObserving) {
+      const due = world.now + (type === 'Timeout' ? ms(Math.trunc(resource._idleTimeout ?? 1)) : 1);
+      const timeout = typeof resource._repeat === 'number' ? 'setInterval()' : 'setTimeout()';
+      this.watch(
+        resource,
+        type === 'Timeout' ? timeout : 'setImmediate()',
+        (end) => due <= end && !resource._destroyed,
+      );
+    } else if (type.endsWith('REQUEST') && type !== 'RANDOMBYTESREQUEST' && this.isSystemCode) {
+      this.watch(resource, 'I/O', () => resource.ondone !== undefined);
+    }
+  }
+
+  /** Notes a timer that a check has set after the last event. */
+  noteLateTimer(kind: CallbackKind, timer: { hasRef(): boolean }): void {
+    this.watch(timer, kind, () => timer.hasRef(), 'a check must not wait for a timer');
+  }
+
+  private watch(resource: object, kind: CallbackKind, isDue: Request['isDue'], advice = this.adviceFor(kind)): void {
+    const isTraced = this.tracedResources++ < TRACED_CALLS + this.host.world.guards.traces;
+    this.possible.set(resource, {
+      kind,
+      site: isTraced ? this.host.site() : undefined,
+      advice,
+      isDue,
+    });
+  }
+
+  /** Cancels one of the host's timers. Returns false if `handle` is none that was set during the run. */
+  cancelHostTimer(handle: unknown): boolean {
+    if (!isObject(handle) || !this.possible.delete(handle)) return false;
+    (handle as Resource)[Symbol.dispose]?.();
+    return true;
+  }
+
+  /** Call it only after the last event. */
+  warnings(): ActorWarning[] {
+    if (this.settledAt === undefined || this.certain.has('a promise')) return this.drops();
+    return [...this.drops(), actorWarning('host-async', 'a promise', sourceLine(this.settledAt), UNREAD)];
+  }
+
+  /** Returns the warnings about code that did not run. */
+  drops(): ActorWarning[] {
+    const requests = [...[...this.certain.values()].flat(), ...this.possible.values()];
+    return requests
+      .filter(({ isDue }) => isDue(this.host.world.now))
+      .map(({ kind, site, advice }) =>
+        actorWarning('host-async', kind, sourceLine(site), `the callback of ${kind} did not run: ${advice}`),
+      );
+  }
+}

@@ -1,0 +1,73 @@
+/** The host's sources of randomness, which follow the seed during a run. */
+import { hasFullHost } from '../base/behaviour.ts';
+import type { RandomStream } from '../random/stream.ts';
+import { callingStub, type Owner, type Replacement, type Substitute } from './host-functions.ts';
+import type { SimulatedHost } from './simulated-host.ts';
+
+const seeded = (name: string, call: Substitute): Replacement => ({ call, stubbed: callingStub('host-random', name) });
+
+/** Overwrites `size` elements from `offset`, by default all. The original function has validated the arguments. */
+function filled({ random }: SimulatedHost, target: unknown, offset: unknown = 0, size: unknown = Infinity): unknown {
+  const view = (ArrayBuffer.isView(target) ? target : new Uint8Array(target as ArrayBuffer)) as Uint8Array;
+  const width = view.BYTES_PER_ELEMENT ?? 1;
+  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+  const end = Math.min(bytes.length, (Number(offset) + Number(size)) * width);
+  for (let i = Number(offset) * width; i < end; i++) bytes[i] = random.uint32();
+  return target;
+}
+
+/** Returns a uniform integer below `range`, which is at most 2^48 (Lemire, "Fast random integer generation", 2019). */
+function below(random: RandomStream, range: number): number {
+  const bits = range > 2 ** 32 ? 64 : 32;
+  const size = BigInt(range);
+  const biased = (1n << BigInt(bits)) % size;
+  for (;;) {
+    const first = BigInt(random.uint32());
+    const product = size * (bits === 32 ? first : (first << 32n) | BigInt(random.uint32()));
+    if (BigInt.asUintN(bits, product) >= biased) return Number(product >> BigInt(bits));
+  }
+}
+
+const randomInt: Substitute = ({ random, world }, args, original) => {
+  original(...args);
+  const [min, max] = (args[1] === undefined ? [0, args[0]] : args) as [number, number];
+  const range = max - min;
+  return min + (hasFullHost(world.behaviour) ? below(random, range) : Math.floor(random.next() * range));
+};
+
+/** A function of `node:crypto` that is asynchronous if it gets a callback. */
+const unlessAsync = (name: 'randomBytes' | 'randomFill' | 'randomInt', call: Substitute): Replacement =>
+  seeded(`crypto.${name}`, (host, args, original, self) => {
+    if (typeof args.at(-1) !== 'function') return call(host, args, original, self);
+    host.dropped.note(`crypto.${name}()`);
+    return original(...args);
+  });
+
+const randomUUID = seeded('crypto.randomUUID', ({ random }) =>
+  'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (digit) =>
+    (digit === 'x' ? random.uint32() % 16 : 8 + (random.uint32() % 4)).toString(16),
+  ),
+);
+
+/** Returns a number with 52 random bits, as V8 does. */
+const fraction: Substitute = (host) =>
+  host.random.next() + (hasFullHost(host.world.behaviour) ? (host.lowBits.uint32() >>> 12) * 2 ** -52 : 0);
+
+const fill: Substitute = (host, args, original, self) => filled(host, Reflect.apply(original, self, args));
+
+export const RANDOMNESS: readonly Owner[] = [
+  { path: ['Math'], isNative: true, replacements: { random: seeded('Math.random', fraction) } },
+  { path: ['crypto'], replacements: { getRandomValues: seeded('crypto.getRandomValues', fill), randomUUID } },
+  {
+    path: ['node:crypto'],
+    replacements: {
+      randomUUID,
+      randomBytes: unlessAsync('randomBytes', fill),
+      randomFill: unlessAsync('randomFill', fill),
+      randomInt: unlessAsync('randomInt', randomInt),
+      randomFillSync: seeded('crypto.randomFillSync', (host, args, original) =>
+        filled(host, original(...args), args[1], args[2]),
+      ),
+    },
+  },
+];
