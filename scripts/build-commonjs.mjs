@@ -9,13 +9,16 @@ import { basename, dirname, join } from 'node:path';
 import { build, transform } from 'esbuild';
 import { ROOT, SHORT } from './sources.mjs';
 
+/** Jest runs modules in a `vm` context, where every access to a global is slow. Both formats make the frequent ones constants. */
+export const FAST_GLOBALS =
+  'const { Array, ArrayBuffer, Float64Array, JSON, Map, Math, Number, Object, Reflect, Set, String, Symbol } = globalThis;';
+
 /**
- * Jest runs modules in a `vm` context, which has two effects. Every access to a global is slow, so the frequent ones
- * become constants. Node's own functions, such as `structuredClone` and `assert`, create objects of the main realm, so
+ * In a `vm` context, Node's own functions, such as `structuredClone` and `assert`, create objects of the main realm, so
  * `instanceof` has to accept the built-in classes of both realms.
  */
 const PRELUDE = `
-const { Array, ArrayBuffer, Float64Array, JSON, Map, Math, Number, Object, Reflect, Set, String, Symbol } = globalThis;
+${FAST_GLOBALS}
 const [AnyMap, AnySet, AnyError] = [Map, Set, Error].map((own) => {
   const main = require('node:vm').runInThisContext(own.name);
   return { [Symbol.hasInstance]: (value) => value instanceof own || value instanceof main };

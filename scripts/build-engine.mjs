@@ -8,7 +8,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
-import { buildCommonJs, rejectSecondEngine, writeCommonJs } from './build-commonjs.mjs';
+import { buildCommonJs, FAST_GLOBALS, rejectSecondEngine, writeCommonJs } from './build-commonjs.mjs';
 import { native } from './native-stdlib.mjs';
 import { ROOT, SHORT } from './sources.mjs';
 
@@ -197,6 +197,7 @@ export async function buildEngine(folder) {
     build({
       ...shared,
       entryPoints: [...PRODUCT, MODELS],
+      banner: { js: FAST_GLOBALS },
       metafile: true,
       plugins: [native, COMMANDS_TOGETHER, ENGINE_TOGETHER],
     }),

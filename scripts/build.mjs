@@ -6,7 +6,7 @@
  */
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
 import { pruneTypes } from './prune-types.mjs';
@@ -53,9 +53,11 @@ async function buildTypes(folder) {
     types.on('exit', (code) => (code === 0 ? resolve(undefined) : reject(new Error('tsc failed'))));
   });
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-  const entries = Object.values(exports).flatMap((entry) => entry.types?.replace('./dist/types/', '') ?? []);
-  pruneTypes(join(folder, 'types'), entries);
-  // Both module formats can import CommonJS declarations. With one set, a class has the same type in both.
+  const entries = Object.values(exports).flatMap((entry) => entry.types?.default.replace('./dist/types/', '') ?? []);
+  // Both module formats use one set of CommonJS declarations, so that a class has the same type in both. An ES module gets
+  // them through a file of its own format, without which the compiler would allow a default import.
+  for (const file of pruneTypes(join(folder, 'types'), entries))
+    writeFileSync(file.replace(/ts$/, 'mts'), `export * from './${basename(file, '.d.ts')}.js';\n`);
   writeFileSync(join(folder, 'types/package.json'), '{ "type": "commonjs" }\n');
 }
 

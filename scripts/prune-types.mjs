@@ -7,6 +7,7 @@ const SPECIFIER = /(?:from |import |import\()['"](\.[^'"]*)\.ts['"]/g;
 /**
  * @param {string} folder The folder of the declarations.
  * @param {readonly string[]} entries The paths of the public declarations in it. `*` stands for any part of a path.
+ * @returns {string[]} The files of the entries.
  */
 export function pruneTypes(folder, entries) {
   const all = readdirSync(folder, { recursive: true, encoding: 'utf8' })
@@ -17,9 +18,8 @@ export function pruneTypes(folder, entries) {
     const [before = '', after] = entry.split('*');
     return after === undefined ? path === entry : path.startsWith(before) && path.endsWith(after);
   };
-  const kept = new Set(
-    all.filter((path) => entries.some((entry) => matches(path, entry))).map((path) => join(folder, path)),
-  );
+  const files = all.filter((path) => entries.some((entry) => matches(path, entry))).map((path) => join(folder, path));
+  const kept = new Set(files);
   const emitted = new Set(all.map((path) => join(folder, path)));
   for (const file of kept) {
     for (const [, target] of readFileSync(file, 'utf8').matchAll(SPECIFIER)) {
@@ -32,4 +32,5 @@ export function pruneTypes(folder, entries) {
     rmSync(file);
     rmSync(`${file}.map`, { force: true });
   }
+  return files;
 }

@@ -47,12 +47,19 @@ export function undecidedIfStale(result: RunResult, repro: Repro | undefined): R
   };
 }
 
+/** Another release may bundle or parse the same files differently, so its digest of the code proves no change. */
+function codeChange(repro: Repro, code: string | undefined, { digest, version }: RunResult): string[] {
+  if (repro.code === undefined || code === undefined || repro.code === code) return [];
+  const change = 'the scenario’s code has changed since the repro was written';
+  if (repro.engine === version) return [change];
+  return digest === repro.digest ? [] : [printable(`${change}, or Orrery ${repro.engine} read it differently`)];
+}
+
 /** Returns the lines that say what has changed since a repro was written. `code` is the digest of the scenario. */
-export function changeLines(repro: Repro, code: string | undefined, { uses }: RunResult): string[] {
-  const isOtherCode = repro.code !== undefined && code !== undefined && repro.code !== code;
-  const changed = changedUses(repro.uses, uses);
+export function changeLines(repro: Repro, code: string | undefined, result: RunResult): string[] {
+  const changed = changedUses(repro.uses, result.uses);
   return [
-    ...(isOtherCode ? ['the scenario’s code has changed since the repro was written'] : []),
+    ...codeChange(repro, code, result),
     ...(changed.length > 0 ? [printable(`changed since the repro was written: ${changed.join(', ')}`)] : []),
   ];
 }

@@ -17,11 +17,13 @@ import { knownCell } from '../../models/storage/cell-tables.ts';
 import { valueAt } from '../../sim/base/collections.ts';
 import { unevaluated } from '../../sim/base/undecided.ts';
 import {
+  checkOptions,
   instantText,
   type CallEvent,
   type Check,
   type Micros,
   type ObservedCall,
+  type OptionFields,
   type RunView,
 } from '../../sim/index.ts';
 import { requestOf } from '../observation/received-calls.ts';
@@ -222,8 +224,11 @@ function outcomeOf(writes: readonly Write[], keepsConcurrent: boolean, view: Run
   return withPlot(outcome, view, () => eventPlot('Discarded writes', times));
 }
 
+const OPTIONS: OptionFields<ConcurrentWritesOptions> = { name: 'a name', store: 'the options of a Dynamo-style store' };
+
 /** Checks that no acknowledged write is discarded in favour of a write that had not seen it. */
-export function concurrentWrites({ name, store }: ConcurrentWritesOptions): Check {
+export function concurrentWrites(options: ConcurrentWritesOptions): Check {
+  const { name, store } = checkOptions(options, OPTIONS, 'concurrentWrites');
   const settings = dynamoSettings(store);
   return {
     name,

@@ -91,6 +91,7 @@ export const FLUSH_INTERVAL = field(
     default: '0',
     synonyms: ['fsync', 'flush ms', 'log flush interval ms'],
     keywords: { always: 0, ...never(FOREVER) },
+    ticks: 'per node',
   },
 );
 

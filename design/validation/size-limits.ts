@@ -108,7 +108,7 @@ function ticks(component: Component, run: Micros, sizeOf: SizeOf): readonly Usag
   const callees = component.calls.reduce((sum, { to }) => sum + sizeOf(to), 0);
   return component.type.fields.flatMap((one) => {
     const interval = numberAt(component, one.key);
-    if (one.ticks === undefined || interval === undefined) return [];
+    if (one.ticks === undefined || interval === undefined || interval === 0) return [];
     const amount = (run / interval) * nodeCount(component) * (one.ticks === 'per callee' ? callees : 1);
     return [{ ...TICKS, path: pathTo(component, one), amount }];
   });

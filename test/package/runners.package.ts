@@ -100,6 +100,53 @@ test('every entry point, a pasted counterexample and the test from init compile 
   expect(command(folder, bin('tsc'))).toBe('');
 });
 
+test('a default import is a type error, as it is an error in Node', () => {
+  const folder = project('npm/default-import', { 'a.mts': "import orrery from 'orrery'; orrery.ms(1);" });
+  const { status, stdout } = attempt(folder, bin('tsc'), '--noEmit', '--module', 'nodenext', '--skipLibCheck', 'a.mts');
+  expect([status, stdout]).toEqual([2, expect.stringContaining('TS1192')]);
+});
+
+const REPLACES_MATH = `test('a test can replace Math', () => {
+  const real = global.Math;
+  global.Math = Object.assign(Object.create(real), { random: () => 0.5 });
+  expect(Math.random()).toBe(0.5);
+});`;
+
+/** Jest's sandbox has its own console, process and built-in classes. */
+const SPIES = `const { always, defineScenario, holds, run } = require('orrery');
+function inHandler(read) {
+  let value;
+  const actor = { role: 'probe', init: () => ({}), start: () => void setTimeout(() => (value = read()), 150) };
+  const build = ({ world }) => void world.node('a', { actor });
+  const checks = () => [always('true', () => true)];
+  const result = run(defineScenario({ name: 'probe', question: '?', build, checks, expect: holds() }));
+  return [value, result.status, (result.actorWarnings ?? []).map(({ code }) => code)];
+}
+afterEach(() => void [jest.restoreAllMocks(), jest.useRealTimers()]);
+test('the host is simulated', () => {
+  const read = () => [Date.now(), performance.now(), process.uptime(), new Date().constructor === Date, console.log('')];
+  expect(inHandler(read)).toEqual([[Date.UTC(2030, 0) + 150, 150, 0.15, true, undefined], 'held', []]);
+  expect(inHandler(() => void Promise.resolve().then(() => {}))).toEqual([undefined, 'undecided', ['host-async']]);
+});
+test('spies apply', () => {
+  jest.spyOn(Math, 'random').mockReturnValue(0.25);
+  jest.spyOn(global, 'setTimeout');
+  const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
+  expect(inHandler(() => console.warn('a') ?? Math.random())).toEqual([0.25, 'held', ['host-random']]);
+  expect([warn.mock.calls, setTimeout.mock.calls.length]).toEqual([[['a']], 1]);
+});
+test('fake timers give the date', () => {
+  jest.useFakeTimers({ now: 1000 });
+  expect(inHandler(() => Date.now())).toEqual([1150, 'held', ['host-time']]);
+});`;
+
+test('with the preset, a test can replace globals, and its spies apply in handlers', () => {
+  const files = { 'package.json': { jest: { preset: 'orrery' } }, 'a.test.js': REPLACES_MATH, 'b.test.js': SPIES };
+  const { output } = runTests(project('npm/globals', files), bin('jest'));
+  expect(output).toMatch(/Tests: +4 passed, 4 total/);
+  expect(output).not.toContain('console.log');
+});
+
 const MIXED = "const { run } = require('orrery'); import('orrery').then((all) => console.log(all.run === run));";
 
 test('require and import give one engine, and a loader that would create two gets an error', () => {

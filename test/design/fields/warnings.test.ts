@@ -58,6 +58,16 @@ test.each([
   expect(problems.map(({ path }) => path)).toEqual(paths);
 });
 
+test.each([
+  ['0', []],
+  ['1ms', []],
+  ['1us', ['components.events.flush interval']],
+])('a log’s flush interval of %s counts as periodic events', (interval, paths) => {
+  const components = `{ users: { type: clients, rate: 1/s, reads: 0%, calls: events }, events: { type: kafka, flush interval: ${interval} } }`;
+  const { problems } = parseDesign(`question: x\nduration: 100s\ncomponents: ${components}`, 'design');
+  expect(problems.map(({ path }) => path)).toEqual(paths);
+});
+
 describe.each([
   ['workers, queue: jobs', 'queue'],
   ['log processor, source: jobs', 'partitioned log'],
