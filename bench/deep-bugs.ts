@@ -6,9 +6,9 @@
  * - `--base <folder>`: another checkout. Its default search is then the baseline, and the default strategy is `alternate`.
  * - `--seeds <n>`: searches per bug and strategy, 10 by default. Their seeds are `bugs/1`, `bugs/2` and so on.
  * - `--most <n>`: the maximum number of schedules per search, 1,500 by default.
- * - `--fixed`: searches the fixed variants, in which there must be no finding.
+ * - `--fixed`: searches the fixed variants, in which there must be no finding and no undecided schedule.
  *
- * It exits with 1 if a fixed variant has a finding or a run ends with an error, and with 2 for an invalid option.
+ * It exits with 1 if a fixed variant has either, or a run ends with an error, and with 2 for an invalid option.
  */
 import { ConfigError, type Scenario } from '../sim/index.ts';
 import { loadEngine, type Engine } from './deep-bugs/engines.ts';
@@ -21,10 +21,10 @@ function schedulesToFinding(engine: Engine, name: string, options: FindingOption
   const bug = engine.DEEP_BUGS.find((one) => one.name === name) as Scenario;
   const finding = engine.firstFinding(bug, options);
   if (finding === undefined) return undefined;
-  const { index, error, violated } = finding;
+  const { index, error, status, violated, undecided } = finding;
   if (options.fixed || error !== undefined) {
     const place = `${bug.name}, ${options.strategy}, seed ${options.seed}, schedule ${index}`;
-    process.stderr.write(`${place}: ${error ?? `violated: ${violated.join(', ')}`}\n`);
+    process.stderr.write(`${place}: ${error ?? `${status}: ${[...violated, ...undecided].join(', ')}`}\n`);
     process.exitCode = 1;
   }
   return error === undefined ? index + 1 : undefined;

@@ -10,7 +10,10 @@ export interface FindingOptions {
   readonly most: number;
 }
 
-/** Returns the first outcome that violates a check or ends with an error, or undefined if there is none. */
+/**
+ * Returns the first outcome that violates a check or ends with an error, or undefined if there is none. In a fixed
+ * variant, an undecided one counts too.
+ */
 export function firstFinding(
   bug: Scenario,
   { seed, strategy, fixed, most }: FindingOptions,
@@ -19,7 +22,7 @@ export function firstFinding(
   const search = new MixedSearch(bug, { seed, params, strategy, profiles: nemesisOf(bug, params).profiles });
   for (let index = 0; index < most; index++) {
     const outcome = search.outcome(index);
-    if (outcome.violated.length > 0) return outcome;
+    if (outcome.violated.length > 0 || (fixed && outcome.status === 'undecided')) return outcome;
   }
   return undefined;
 }

@@ -49,7 +49,8 @@ async function bundle(scenarios: readonly PageScenario[]): Promise<string[]> {
     entryPoints: scenarios.map((_, i) => ({ in: `page:${i}`, out: String(i) })),
     minify: true,
     format: 'iife',
-    plugins: [scenariosToServe(scenarios), builtEngine, offeredModules()],
+    plugins: [scenariosToServe(scenarios), builtEngine, offeredModules(), webCrypto],
+    logOverride: { 'import-is-undefined': 'error' },
   });
   return outputFiles.map(({ text }) => text.trim());
 }
@@ -84,6 +85,19 @@ self.orrery.serve(Object.values(scenario), self);`,
     },
   };
 }
+
+/** The Node builds of many packages import only these parts of `node:crypto`, which browsers have too. */
+const webCrypto: Plugin = {
+  name: 'web-crypto',
+  setup(build) {
+    build.onResolve({ filter: /^node:crypto$/ }, ({ path }) => ({ path, namespace: 'web-crypto' }));
+    build.onLoad({ filter: /.*/, namespace: 'web-crypto' }, () => ({
+      contents: `export const webcrypto = crypto;
+export const randomUUID = () => crypto.randomUUID();
+export const getRandomValues = (array) => crypto.getRandomValues(array);`,
+    }));
+  },
+};
 
 let engine: Promise<string> | undefined;
 

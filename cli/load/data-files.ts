@@ -4,16 +4,14 @@
  */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
-import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import type { Scenario, World } from '../../sim/internal.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
+import { moduleLoaders } from './node-modules.ts';
+import { PATH, READER, REGISTRY, URL_OF } from './placeholders.ts';
 
-/** Placeholders keep a bundle the same in any folder and process. */
-const [READER, PATH, URL_OF] = ['orrery-reader:', 'orrery-path:', 'orrery-url:'];
-const REGISTRY = 'orrery.dataFiles';
 const META = ['url', 'dirname', 'filename'];
 
 /** esbuild's `define` option. Each file that needs the variable imports its own. */
@@ -30,59 +28,11 @@ const MODULE_SYNTAX = /^\s*(?:import|export)[\s{*'"]|[;}]export\s*\{/m;
 export const withImportMeta = (text: string): string =>
   USES_META.test(text) && MODULE_SYNTAX.test(text) ? `${text}\n;import * as orreryMeta from 'orrery-meta:';` : text;
 
-/** The import keeps the scenario out of HTML reports, which cannot read the files. */
-const reader = `import 'node:path';
-const files = globalThis[Symbol.for('${REGISTRY}')].get(${JSON.stringify(READER)});`;
-const PROMISES = `{ readFile: async (...a) => files.readFileSync(...a), readdir: async (...a) => files.readdirSync(...a) }`;
-const MODULES: Readonly<Record<string, string>> = {
-  fs: `${reader}
-export const { readFileSync, readdirSync, existsSync } = files;
-export const promises = ${PROMISES};
-export default { readFileSync, readdirSync, existsSync, promises };`,
-  'fs/promises': `${reader}
-export const { readFile, readdir } = ${PROMISES};
-export default { readFile, readdir };`,
-};
-
-/** Node's modules without I/O, which a scenario uses as they are. */
-const PURE = [
-  'assert',
-  'buffer',
-  'crypto',
-  'diagnostics_channel',
-  'events',
-  'path',
-  'perf_hooks',
-  'querystring',
-  'string_decoder',
-  'url',
-  'util',
-  'zlib',
-];
-const AVAILABLE = new RegExp(`^(node:)?(fs|fs/promises|(${PURE.join('|')})(/(strict|types|posix|win32))?)$`);
-
-/** An ES module has no `require`, so a CommonJS package gets the module through this one. */
-const required = (id: string): string => `import builtin from 'node:${id}'; module.exports = builtin;`;
-
-export const dataFilesPlugin: Plugin = {
-  name: 'orrery-data-files',
+export const importMetaPlugin: Plugin = {
+  name: 'orrery-import-meta',
   setup(build) {
     const { absWorkingDir: root = '.' } = build.initialOptions;
     const fromRoot = (path: string): string => pathFrom(root, path);
-    build.onResolve({ filter: AVAILABLE }, async ({ path, kind, resolveDir, pluginData }) => {
-      if (pluginData === REGISTRY) return undefined;
-      // A package of the same name, such as `url`, takes precedence.
-      const installed = path.startsWith('node:')
-        ? undefined
-        : await build.resolve(path, { kind, resolveDir, pluginData: REGISTRY });
-      if (installed?.errors.length === 0) return installed;
-      const id = path.replace(/^node:/, '');
-      const isWrapped = id in MODULES || kind === 'require-call';
-      return isWrapped ? { path: id, namespace: 'data-files' } : { path: `node:${id}`, external: true };
-    });
-    build.onLoad({ filter: /.*/, namespace: 'data-files' }, ({ path }) => ({
-      contents: MODULES[path] ?? required(path),
-    }));
     build.onResolve({ filter: /^orrery-meta:$/ }, ({ importer }) => ({ path: fromRoot(importer), namespace: 'meta' }));
     build.onLoad({ filter: /.*/, namespace: 'meta' }, ({ path }) => ({
       contents: [URL_OF + path, PATH + dirname(path), PATH + path]
@@ -91,13 +41,6 @@ export const dataFilesPlugin: Plugin = {
     }));
   },
 };
-
-/** Explains an esbuild error about one of Node's modules. */
-export function withBuiltinAdvice(message: string): string {
-  const [, name = ''] = /^Could not resolve "(.+)"/.exec(message) ?? [];
-  if (!isBuiltin(name) && !message.includes('"data-files:')) return message;
-  return `${message}: of Node's modules, a scenario can use only ${PURE.join(', ')}, and readFileSync, readdirSync and existsSync of fs; run other code as a program with machines()`;
-}
 
 const globals = globalThis as Record<symbol, Map<string, object> | undefined>;
 let readers = 0;
@@ -135,7 +78,8 @@ export class DataFiles {
       return JSON.stringify(text === READER ? key : text.startsWith(PATH) ? path : pathToFileURL(path).href);
     });
     const registry = (globals[Symbol.for(REGISTRY)] ??= new Map());
-    registry.set(key, this.functions());
+    const functions = this.functions();
+    registry.set(key, { ...functions, ...moduleLoaders(functions) });
     try {
       return await load(code);
     } finally {

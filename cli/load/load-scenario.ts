@@ -19,7 +19,10 @@ import { isComposeFile } from '../compose/files.ts';
 import { accepting, withAcceptedComment, withoutAcceptedComment } from './accepted-callbacks.ts';
 import { bundler } from './bundler.ts';
 import { classicFile } from './classic-designs.ts';
-import { DataFiles, dataFilesPlugin, IMPORT_META, OWN_FOLDER, withBuiltinAdvice } from './data-files.ts';
+import { COMMONJS_VARIABLES, withCommonJsVariables } from './commonjs-variables.ts';
+import { DataFiles, IMPORT_META, importMetaPlugin, OWN_FOLDER } from './data-files.ts';
+import { nodeModulesPlugin, withModuleAdvice } from './node-modules.ts';
+import { wasmPlugin } from './wasm-plugin.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
 import { inPackage, scenarioFile } from '../host/package-paths.ts';
@@ -280,6 +283,7 @@ async function bundleOf(
       metafile: true,
       format: 'esm',
       platform: 'neutral',
+      conditions: ['node', 'module-sync'],
       mainFields: ['module', 'main'],
       target: 'node20',
       logLevel: 'silent',
@@ -288,18 +292,19 @@ async function bundleOf(
       sourcesContent: false,
       outfile: join(dirname(file), 'scenario.mjs'),
       sourceRoot: pathToFileURL(`${dirname(file)}/`).href,
-      define: contents === undefined ? IMPORT_META : OWN_FOLDER,
-      plugins: [entryPointPlugin, dataFilesPlugin, yamlDesignPlugin, encodingPlugin],
+      define: contents === undefined ? { ...IMPORT_META, ...COMMONJS_VARIABLES } : OWN_FOLDER,
+      plugins: [entryPointPlugin, nodeModulesPlugin, importMetaPlugin, wasmPlugin, yamlDesignPlugin, encodingPlugin],
     });
-    const inputs = Object.keys(built.metafile.inputs).map((path) => resolve(dirname(file), path));
-    return { bundle: built.outputFiles[0]?.text ?? '', inputs };
+    const paths = Object.keys(built.metafile.inputs);
+    const bundle = withCommonJsVariables(built.outputFiles[0]?.text ?? '', new Set(paths));
+    return { bundle, inputs: paths.map((path) => resolve(dirname(file), path)) };
   } catch (error) {
     const [first] =
       (error as { errors?: { text: string; location?: { file: string; line: number; column: number } | null }[] })
         .errors ?? [];
     const at = first?.location;
     const place = at ? `${resolve(dirname(file), at.file)}:${at.line}:${at.column + 1}` : file;
-    throw new Exit(ExitCode.usage, `${place}: ${withBuiltinAdvice(first?.text ?? (error as Error).message)}`);
+    throw new Exit(ExitCode.usage, `${place}: ${withModuleAdvice(first?.text ?? (error as Error).message)}`);
   }
 }
 

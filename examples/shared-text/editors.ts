@@ -55,8 +55,7 @@ export default defineScenario({
   question: 'Do the editors end with the same text?',
   duration: '4s',
   params: { stableIds: flag(true) },
-  // The check compares all editors, so none may stay cut off.
-  nemesis: { profiles: ['partitions', 'crashes'], limits: { mustHeal: [() => true] } },
+  nemesis: { profiles: ['partitions', 'crashes'] },
   build({ world, params }) {
     const editors = world.refs<Sync, State>('e', 3);
     for (const node of editors) {

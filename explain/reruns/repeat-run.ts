@@ -43,20 +43,20 @@ export const needsCallLog = (result: RunResult): boolean => !hasPassed(result) |
 export const runLike = (earlier: RunResult, scenario: Scenario, options: RunOptions): RunResult =>
   earlier.error === undefined ? run(scenario, options) : orAborted(() => run(scenario, options));
 
+export const repeatOptionsOf = (result: RunResult): RunOptions => ({
+  ...replayOptionsOf(reproOf(result)),
+  seed: result.seed,
+  params: result.params,
+  faults: parseSchedule(result.schedule),
+});
+
 /** The recording includes the call log if the run needs it. */
 export function repeatRecorded(
   result: RunResult,
   scenario: Scenario,
   recording: Pick<RunOptions, 'record' | 'traffic'> = { record: { maxRows: 0 } },
 ): RunResult {
-  const options = (): RunOptions => ({
-    ...replayOptionsOf(reproOf(result)),
-    seed: result.seed,
-    params: result.params,
-    faults: parseSchedule(result.schedule),
-    record: false,
-    ...recording,
-  });
+  const options = (): RunOptions => ({ ...repeatOptionsOf(result), record: false, ...recording });
   if (!needsCallLog(result)) return runLike(result, scenario, options());
   const explained = withCallLog(
     scenario,

@@ -50,7 +50,8 @@ function lostWritesText({ lostWritesOn: nodes = [] }: FaultOutcome, verdict: Ver
 }
 
 function faultStep({ reader, verdict }: StepContext, fault: FaultOutcome): Draft {
-  const lasts = fault.until === undefined ? '' : ` for ${length(fault.until - fault.at)}`;
+  const endless = fault.stays === true ? ', which never heals' : '';
+  const lasts = fault.until === undefined ? endless : ` for ${length(fault.until - fault.at)}`;
   return {
     at: fault.at,
     kind: 'fault',

@@ -22,6 +22,7 @@ import {
   endedText,
   momentText,
   originText,
+  permanenceText,
   recoveryText,
   seedText,
   shrinkText,
@@ -84,6 +85,7 @@ function findingSection(group: GroupEntry, isFull: boolean, summary: SearchSumma
       literalBlock('retest', example.retestCommand),
       literalBlock('report', page, [pagePath ?? []].flat()),
       ...faultBlocks(finding),
+      caveatBlock('permanent', example.isDesign || example.isCompose ? undefined : permanenceText(finding)),
       ...details(
         listBlock('docker', example.isCompose ? dockerTexts(finding.schedule) : []),
         ...inevitabilityBlocks(finding),

@@ -47,6 +47,13 @@ export function recoveryText({ recovery, schedule }: Finding): string | undefine
   return `goodput is back ${recovery.timeUs === 0 ? 'immediately' : length(recovery.timeUs)} ${since}`;
 }
 
+/** Names the setting with which a scenario in TypeScript excludes the faults that never heal. */
+export function permanenceText({ neverHeals, schedule }: Finding): string | undefined {
+  if (neverHeals !== true) return undefined;
+  const kinds = new Set(schedule.flatMap(({ kind, stays }) => (stays === true ? `'${String(kind)}'` : [])));
+  return `a fault never heals, to test that a majority works without a minority. If the system need not, set nemesis.limits.mustHeal to [${[...kinds].join(', ')}], or to [() => true] for every kind`;
+}
+
 /** Formats the seed, such as `1/15`. If shrinking used another seed, both are given. */
 export const seedText = ({ seed, repro }: Finding): string =>
   repro === undefined || repro.seed === seed ? seed : `${seed} (shrunk with ${repro.seed})`;

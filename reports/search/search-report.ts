@@ -84,6 +84,9 @@ const knownSections = (summary: SearchSummary): readonly Section[] =>
     ],
   }));
 
+const fieldRow = ({ field }: { readonly field?: string }): string[] =>
+  field === undefined ? [] : [`state          ${field}`];
+
 function determinismSections({ summary: { notReproduced, coverage }, determinism }: SearchEntry): readonly Section[] {
   const { checked = 0, diverged = [] } = determinism ?? {};
   const [first] = diverged;
@@ -96,10 +99,10 @@ function determinismSections({ summary: { notReproduced, coverage }, determinism
     remarks.push(`${counted(coverage.unrepeatable, 'schedule')} gave different results in two runs`);
   const more = diverged.length > 1 ? `; so do ${diverged.length - 1} more of ${checked}` : '';
   if (first !== undefined) remarks.push(`schedule ${first.index} diverges in a fresh worker${more}`);
-  const where = listBlock('where', first && divergenceText(first.divergence));
+  const where = listBlock('where', first && [...divergenceText(first.divergence), ...fieldRow(first.divergence)]);
   const hint = listBlock(
     'hint',
-    'look for a module’s variable that outlives a run, such as a library’s counter or random pool',
+    'look for a module’s variable that outlives a run, such as a library’s counter or random pool. If only an object’s internals differ, give it a snapshot() method',
   );
   if (remarks.length > 0) return [{ ...plainSection('not deterministic', where, hint), mark: 'violated', remarks }];
   const title = `deterministic: ${counted(checked, 'schedule')} produced the same events in a fresh worker`;

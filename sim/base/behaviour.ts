@@ -5,8 +5,8 @@ export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, v0_5: 5, v0_6: 6, v0_7: 7,
 export type Behaviour = (typeof Behaviour)[keyof typeof Behaviour];
 
 /**
- * Whether `setTimeout` and its like run in actors, the host's monotonic clocks restart with their node, and the low bits of
- * `Math.random` and `randomInt` are random.
+ * Whether `setTimeout` and its like run in actors, the host's monotonic clocks restart with their node, the low bits of
+ * `Math.random` and `randomInt` are random, and the digest reads a library's object through its `toJSON`.
  */
 export const hasFullHost = (behaviour: Behaviour): boolean => behaviour > Behaviour.v0_7;
 

@@ -44,6 +44,7 @@ export function finalState(name: string, predicate: Predicate): Check {
   return {
     name,
     kind: 'always',
+    comparesNodes: true,
     promise: `at the end: ${name}`,
     begin(view): CheckRun {
       watchInputs(view, name, predicate);

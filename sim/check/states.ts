@@ -154,6 +154,7 @@ export function eventually(
     name,
     kind: 'eventually',
     recoveryTime: within,
+    comparesNodes: true,
     promise: `eventually, within ${durationText(within)} after the faults: ${name}`,
     watches: watchedBy(name, options),
     begin(view): CheckRun {

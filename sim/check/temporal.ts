@@ -73,6 +73,7 @@ export function leadsTo(
   return {
     ...check,
     recoveryTime: within,
+    comparesNodes: true,
     promise: `within ${durationText(within)} after each trigger and after the faults: ${name}`,
     watches: watchedBy(name, options),
     begin(view): CheckRun {
@@ -134,6 +135,7 @@ export function eventuallyAlways(
   return {
     ...check,
     recoveryTime: within,
+    comparesNodes: true,
     promise: `within ${durationText(within)} after the faults, and from then on: ${name}`,
     watches: watchedBy(name, options),
     begin(view): CheckRun {

@@ -50,6 +50,7 @@ export function faultOutcome(fault: Fault, injector: Injector, world: World, tim
     at: fault.at,
     ...(timing === undefined ? {} : { timing }),
     ...(fault.for === undefined || fault.after !== undefined ? {} : { until: fault.at + fault.for }),
+    ...(fault.stays === true && { stays: true }),
     nodes: targetsOf(fault, world.nodes),
     effects,
     ...(lostWritesOn === undefined ? {} : { lostWritesOn: [...lostWritesOn] }),

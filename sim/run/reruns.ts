@@ -1,11 +1,12 @@
 /** The further runs that checks ask for. */
 import { ConfigError, SimulationError } from '../base/errors.ts';
+import type { Micros } from '../base/time.ts';
 import type { FaultlessRun } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 import type { RunResult } from './result.ts';
 import type { RunOptions } from './run.ts';
-import { holds, type Scenario } from './scenario.ts';
+import { holds, type FinishedRun, type Scenario } from './scenario.ts';
 import { sharedBaseline } from './shared-baseline.ts';
 
 /** It is a parameter, because it calls these functions. */
@@ -67,6 +68,28 @@ export function verdictsWith(
     return scenario.build(context);
   };
   return unlessAborted({ ...scenario, audits, build }, plain, run)?.verdicts ?? [];
+}
+
+/** Applies the `review` of a scenario, if it has one. */
+export function reviewed(
+  verdicts: readonly Verdict[],
+  finished: Omit<FinishedRun, 'repeat' | 'healedAt'> & { readonly healedAt: Micros | undefined },
+  options: RunOptions,
+  run: Run,
+): readonly Verdict[] {
+  const { scenario, healedAt } = finished;
+  if (scenario.review === undefined || healedAt === undefined) return verdicts;
+  const repeat: FinishedRun['repeat'] = (changed, faults) => {
+    const build: Scenario['build'] = (context) => {
+      const world = context.world as World;
+      world.isScreening = true;
+      world.guards.watchesInputs = false;
+      return changed.build(context);
+    };
+    const plain: RunOptions = { ...options, faults, owedFrom: healedAt, record: false, traffic: false, reruns: false };
+    return run({ ...changed, build, expect: holds }, plain).verdicts;
+  };
+  return scenario.review(verdicts, { ...finished, healedAt, repeat });
 }
 
 function unlessAborted(scenario: Scenario, options: RunOptions, run: Run): RunResult | undefined {

@@ -28,6 +28,7 @@ import type { ScenarioNeeds } from './scenario-needs.ts';
 import type { RouteWarning } from '../check/core/default-checks.ts';
 import type { ExperimentReport, ExperimentTask } from '../world/experiment.ts';
 import type { ExploredSequence, RequestSequence } from '../world/request-sequence.ts';
+import type { StateField } from '../trace/state-fields.ts';
 import type { ActorWarning } from '../world/actor-warning.ts';
 
 /** The version of the result's schema. It is incremented when a field changes its meaning. */
@@ -46,6 +47,8 @@ export interface FaultOutcome {
   readonly timing?: string;
   /** The end of the fault. It is absent if the fault is instantaneous or lasts until the end of the run. */
   readonly until?: Micros;
+  /** Set if the fault never heals, and liveness is required nevertheless. */
+  readonly stays?: true;
   /** The names of the nodes that the fault targets. */
   readonly nodes: readonly string[];
   /**
@@ -198,6 +201,8 @@ export interface RunResult extends Lesson, LegacyFlags {
   readonly diagnostics?: readonly Warning[];
   /** The mistakes in the code of actors. Absent if there are none. */
   readonly actorWarnings?: readonly ActorWarning[];
+  /** @internal The values that the digest has read from the final state. Only a test of determinism asks for them. */
+  readonly finalFields?: readonly StateField[];
   /** The problems that sessions have found and that do not fail the run, one per kind and route. */
   readonly routeWarnings?: readonly RouteWarning[];
 }

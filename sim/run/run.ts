@@ -40,8 +40,8 @@ import { lessonOf } from './scenario-labels.ts';
 import { holds, type Scenario } from './scenario.ts';
 import { sessionsIn } from './session-summary.ts';
 import { runExperiment } from './experiment-run.ts';
-import { baselineRun, verdictsWith } from './reruns.ts';
-import { digestOf } from './digest-of.ts';
+import { baselineRun, reviewed, verdictsWith } from './reruns.ts';
+import { digestOf, finalFieldsOf } from './digest-of.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
 import { assertConserved } from '../world/conservation.ts';
@@ -298,6 +298,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     world.skippedReruns.wasNeeded = true;
     return [];
   };
+  const finished = { scenario, checks, faults: planned, healedAt: board.view.healedAt, end: engine.reached };
   const { verdicts, applicable } = applyVerdictRules(evaluated, {
     world,
     board,
@@ -312,6 +313,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     missedSteps: known?.missed,
     assertions: asserted.verdicts,
     withoutFaults,
+    review: (given) => reviewed(given, finished, options, runAsGiven),
     rerun: world.isScreening || options.reruns === false ? undefined : rerun,
   });
   const notApplicable = [...skippedChecks(declared, applicable), ...asserted.unmet];
@@ -425,6 +427,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
             wordings: world.nodes.map(wordingOf),
           },
         }),
+    ...(world.guards.listsState && { finalFields: finalFieldsOf(world) }),
     digest: world.isScreening ? '' : run.isAborted ? world.digest.hex() : digestOf(world),
   };
 }

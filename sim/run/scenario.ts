@@ -6,6 +6,7 @@ import { oneOf } from '../base/one-of.ts';
 import { parseDuration, s, type Duration, type Micros } from '../base/time.ts';
 import type { Warning } from '../base/warning.ts';
 import type { Check } from '../check/core/check.ts';
+import type { Verdict } from '../check/core/verdict.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { NemesisLimits } from '../faults/nemesis/limits.ts';
 import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
@@ -176,6 +177,17 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
 /** Marks a scenario that sets neither `checks` nor `recovery`. A field would make its copy an invalid specification. */
 export const USES_DEFAULT_CHECKS = Symbol.for('orrery.usesDefaultChecks');
 
+/** @internal A run whose faults have all healed or stay. */
+export interface FinishedRun {
+  readonly scenario: Scenario;
+  readonly checks: readonly Check[];
+  readonly faults: readonly Fault[];
+  readonly healedAt: Micros;
+  readonly end: Micros;
+  /** Returns the verdicts of a run with the same seed and options. */
+  repeat(scenario: Scenario, faults: readonly Fault[]): readonly Verdict[];
+}
+
 /** A validated scenario, as returned by `defineScenario`. The types of its parameters and nodes are erased. */
 export interface Scenario extends Lesson {
   readonly name: string;
@@ -198,6 +210,8 @@ export interface Scenario extends Lesson {
   diagnostics?(params: Readonly<Record<string, unknown>>): readonly Warning[];
   /** @internal Returns the parameters that shorten failure detection, if that can outlast the faults of a scan. */
   fastFailover?(params: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined;
+  /** @internal Lets a search withhold the verdicts that its own choice of faults has caused. */
+  review?(verdicts: readonly Verdict[], run: FinishedRun): readonly Verdict[];
   assumptions?(params: Readonly<Record<string, unknown>>): readonly string[];
   expect(params: Readonly<Record<string, unknown>>): Expectation;
   /** The faults that a search may generate for this scenario. */

@@ -41,6 +41,7 @@ interface RunFacts {
   readonly missedSteps: readonly Verdict[] | undefined;
   readonly assertions: readonly Verdict[];
   readonly withoutFaults: () => FaultlessRun | undefined;
+  readonly review: (verdicts: readonly Verdict[]) => readonly Verdict[];
   /** Undefined if the run may not be repeated. */
   readonly rerun: Rerun | undefined;
 }
@@ -103,6 +104,13 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     place: 'Before "unreachable services" and "simulation gaps", after which an unmet check is not recognisable.',
     may: { remove: ['violated'] },
     apply: (verdicts, { isBaseline }) => (isBaseline ? withoutUnmetCoverage(verdicts) : verdicts),
+  },
+  {
+    name: 'cut-off minority',
+    reason: 'No system can satisfy a check on a node that a search has cut off for ever.',
+    place: 'Before "simulation gaps", which must have the last word on every verdict.',
+    may: { withhold: ['violated'] },
+    apply: (verdicts, { review }) => review(verdicts),
   },
   {
     name: 'dropped callbacks',

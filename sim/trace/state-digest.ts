@@ -27,20 +27,33 @@ function wordOf(key: string): number {
 /** A value with more objects than this below this depth is taken for a graph, whose paths are too many to follow. */
 const GRAPH = { depth: 8, objects: 200_000 } as const;
 
+/**
+ * Returns the data that stands for an object: its `snapshot()`, or else with `usesJson` its `toJSON()`. A library's fields can
+ * differ between equal runs, as an address in WebAssembly's memory does.
+ */
+export function digestedFormOf(value: object, usesJson: boolean): unknown {
+  if (isOpaque(value)) return value.snapshot();
+  const { toJSON } = value as { readonly toJSON?: unknown };
+  return usesJson && typeof toJSON === 'function' && !ArrayBuffer.isView(value) ? toJSON.call(value) : value;
+}
+
 /** Adds values to a digest. */
 export class StateDigest {
   private readonly digest: Digest;
   private readonly shapes = new RecordShapes(wordOf);
   private deepObjectsLeft = Infinity;
+  private usesJson = false;
 
   constructor(digest: Digest) {
     this.digest = digest;
   }
 
-  /** Adds any value, without the fields that are not plain data. A library's internals may differ between equal runs. */
-  foldPlainFields(value: unknown): void {
-    if (this.foldIfPlain(value)) return;
-    for (const field of Object.values(Object.getOwnPropertyDescriptors(value))) this.foldIfPlain(field.value);
+  /** Adds any value, without the fields that are not plain data. See `digestedFormOf` for `usesJson`. */
+  foldPlainFields(value: unknown, usesJson: boolean): void {
+    this.usesJson = usesJson;
+    if (!this.foldIfPlain(value))
+      for (const field of Object.values(Object.getOwnPropertyDescriptors(value))) this.foldIfPlain(field.value);
+    this.usesJson = false;
   }
 
   private foldIfPlain(value: unknown): boolean {
@@ -74,8 +87,11 @@ export class StateDigest {
     if (Array.isArray(value) || ArrayBuffer.isView(value)) this.foldItems(ARRAY, value as ArrayLike<unknown>, depth);
     else if (value instanceof Map) this.foldEntries(value, depth);
     else if (value instanceof Set) this.foldItems(SET, [...value], depth);
-    else if (isOpaque(value)) this.fold(value.snapshot(), depth + 1);
-    else this.foldRecord(value as Record<string, unknown>, depth);
+    else {
+      const form = digestedFormOf(value, this.usesJson);
+      if (form === value) this.foldRecord(value as Record<string, unknown>, depth);
+      else this.fold(form, depth + 1);
+    }
   }
 
   private foldItems(tag: number, items: ArrayLike<unknown>, depth: number): void {

@@ -16,6 +16,8 @@ export class Guards {
   readonly harmless = new Map<string, 'accepted' | 'declared'>();
   /** Whether to look for checks whose inputs never change. */
   watchesInputs = true;
+  /** Whether the result lists the fields of the final state. */
+  listsState = false;
   /** The number of each role's first waits and reads of the state that get a stack trace. Set it before adding nodes. */
   traces = 0;
   /** The mistakes that the command line has found in the scenario's source. */

@@ -29,6 +29,9 @@ const ORIGINAL = Symbol.for('orrery.original');
 let active: SimulatedHost | undefined;
 let whileLoading: (() => SimulatedHost | undefined) | undefined;
 
+/** Returns the host of the run that is on the stack, if any. */
+export const activeHost = (): SimulatedHost | undefined => active;
+
 /** Returns the host that handles a call, or undefined if the original function does. */
 function currentHost(): SimulatedHost | undefined {
   const host = active ?? whileLoading?.();

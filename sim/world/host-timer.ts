@@ -134,6 +134,6 @@ export class HostTimer {
   }
 
   toJSON(): string {
-    return `[${this.#name}]`;
+    return `[${this.#kind}]`;
   }
 }

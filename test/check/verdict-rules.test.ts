@@ -11,7 +11,9 @@ import { RequiredRecovery } from '../../sim/run/required-recovery.ts';
 import { applyVerdictRules, VERDICT_RULES } from '../../sim/run/verdict-rules.ts';
 
 const END = s(30);
-const CONDITIONS = 'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped'.split(' ');
+const CONDITIONS = 'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped cut'.split(
+  ' ',
+);
 
 function verdictOf({ name, kind = 'always', group }, outcome) {
   const base = { check: name, id: name, kind, message: '', ...(group && { type: group, scope: name }) };
@@ -43,6 +45,7 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
   const steady = steadyStateRules(when('worsens', { from: 0, until: END, peakAt: s(40), durationParam: 'duration' }));
   const facts = {
     world,
+    review: (all) => all.map((one) => (when('cut', one.status === 'violated') ? { ...one, status: 'undecided' } : one)),
     board: { view, steadyState: steady?.(view) },
     declared,
     checks: recovery.checks,

@@ -19,7 +19,7 @@ import { always, defineScenario, holds, s } from 'orrery';
 let beats = 0;
 let ticks = 0;
 const sleep = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
-const spin = (ms) => { for (const end = process.uptime() + ms / 1000; process.uptime() < end; ); };
+const spin = (ms) => { for (let i = 0; i < ms; i++) sleep(1); };
 export default defineScenario({
   name: 'beats',
   question: 'Is n1 ever down?',

@@ -44,6 +44,7 @@ test.each(REPROS)('%s replays with its digest @slow', async (name) => {
   expect(replayed.code).toBe(0);
   const [{ result }] = JSON.parse(replayed.out.join('\n')).runs;
   expect(result).toMatchObject({ status: 'violated', digest: read(name).digest });
+  expect(replayed.err).not.toContain('code has changed');
 });
 
 test('a repro of a partial write keeps its verdict, although it has no experiment @slow', () => {

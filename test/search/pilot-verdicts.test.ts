@@ -119,7 +119,7 @@ describe('a reactive search', () => {
     const space = spaceOf(scenario);
     for (let index = 1; index <= 10; index++) {
       const trial = space.trial(index);
-      const plain = outcomeFrom(index, trial, attempt(scenario, trial), false, space);
+      const plain = outcomeFrom(index, trial, attempt(space.scenario, trial), false, space);
       expect(space.outcome(index)).toEqual(plain);
       expect(space.evaluate(index, { needsDigest: false })).toEqual({ ...plain, digest: '' });
     }

@@ -10,7 +10,7 @@ const SEARCHES = ['includes', 'startsWith', 'endsWith', 'indexOf', 'match', 'mat
 const FOREIGN = [
   'cli/commands/usage-errors.ts', // yargs
   'cli/fleet/broker-errors.ts', // BullMQ
-  'cli/load/data-files.ts', // esbuild
+  'cli/load/node-modules.ts', // esbuild
   'cli/search/files/search-file.ts', // valibot
   'programs/clients/har/file.ts', // V8
   'programs/clients/openapi/', // The programs under test

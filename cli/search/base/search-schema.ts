@@ -177,6 +177,7 @@ export const finding = v.looseObject({
   seed: v.string(),
   drawn: schedule,
   schedule,
+  neverHeals: v.optional(v.literal(true)),
   faultsUnknown: v.optional(v.literal(true)),
   ...places,
   causes: v.array(v.string()),

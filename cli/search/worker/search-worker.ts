@@ -31,6 +31,8 @@ import { attempt, optionsOf } from '../../../sim/search/trials/trial.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { messageOf } from '../../host/error-location.ts';
 import { Exit } from '../../host/exit-codes.ts';
+import { listingState } from '../../../sim/run/digest-of.ts';
+import { divergentFieldOf } from '../../../sim/search/trials/determinism.ts';
 import { withHostGuard } from '../../host/host-guard.ts';
 import { postNote, serve, watched } from '../../host/run-activity.ts';
 import { loadWorkerScenario } from '../../load/worker-scenario.ts';
@@ -225,6 +227,17 @@ function warnOfDivergence(seed: string): void {
   );
 }
 
+let hasNamedField = false;
+
+/** Names the field of the state in which two runs of a trial differ, once for each worker. Programs have no such fields. */
+function warnOfField({ scenario }: SearchSpace, trial: Trial): void {
+  if (hasNamedField || runsPrograms(setting.source ?? {})) return;
+  hasNamedField = true;
+  const field = divergentFieldOf(scenario, optionsOf(trial));
+  if (field !== undefined)
+    observer.warn(warning('unrepeatable-schedule', trial.seed, `two runs with seed ${trial.seed} differ: ${field}`));
+}
+
 function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Schedules {
   const began = performance.now();
   const outcomes = indices.flatMap((index) => {
@@ -256,6 +269,7 @@ function runSchedule(space: SearchSpace, index: number): TriagedOutcome {
     pulse.beat();
     publish(faults);
   });
+  if (isUnrepeatable) warnOfField(space, space.trialOf(evaluated));
   const coverage = isUnrepeatable ? { ...outcome.coverage, unrepeatable: 1 } : outcome.coverage;
   return { ...outcome, coverage, reruns: Math.max(0, unknownToRunner + runner.count - 1) };
 }
@@ -265,15 +279,19 @@ function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigatio
   if (stopped() && minimiseRuns > 0) return { begun: false, runs: 0 };
   pulse.beginSchedule();
   const space = searchOf(loaded).spaceAt(index);
-  const trial = trialAt(space, index, schedule);
-  publish(trial.faults);
+  const drawn = trialAt(space, index, schedule);
+  publish(drawn.faults);
   const isTriggerOnly = stage === 'trigger';
   // An investigation that has timed out is repeated without shrinking. Its recording may have been the cause.
   const isRecorded = runsPrograms(setting.source ?? {}) && minimiseRuns > 0 && !isTriggerOnly;
-  const runner = runnerFor(space, trial.seed, isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined);
+  const runner = runnerFor(space, drawn.seed, isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined);
+  const { trial } = space.decided({ trial: drawn, outcome: runner.of(drawn) }, runner.scenario);
   const outcome = outcomeFrom(index, trial, runner.of(trial), space.safetyOnly);
   // A failure that a known finding has masked shows only in a rerun.
-  if (!outcome.violated.includes(property) && setting.known === undefined) return { begun: true, runs: runner.count };
+  if (!outcome.violated.includes(property) && setting.known === undefined) {
+    warnOfField(space, trial);
+    return { begun: true, runs: runner.count };
+  }
   const investigated = investigate(space, outcome, property, {
     minimiseRuns: stage === 'example' ? exampleBudget(minimiseRuns, trial.faults.length, outcome.events) : minimiseRuns,
     futures,
@@ -291,7 +309,7 @@ function record(loaded: Scenario, index: number, known: ScheduleJson | undefined
   const trial = trialAt(searchOf(loaded).spaceAt(index), index, known);
   const schedule = scheduleJson(trial.faults);
   try {
-    return { schedule, ...reachingTheHost(() => run(loaded, { ...optionsOf(trial), record: true })) };
+    return { schedule, ...reachingTheHost(() => run(listingState(loaded), { ...optionsOf(trial), record: true })) };
   } catch (error) {
     if (error instanceof ConfigError || !(error instanceof Error)) throw error;
     return { schedule, error: error.message };

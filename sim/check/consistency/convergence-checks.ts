@@ -60,6 +60,8 @@ export function converges(options: ConvergesOptions): Check {
   return {
     name,
     kind: 'eventually',
+    recoveryTime: rest,
+    comparesNodes: true,
     promise: `all replicas are in the same state ${durationText(rest)} after the last fault and the last operation`,
     begin: (view) => ({ finish: () => ({ check: name, kind: 'eventually', ...finalOutcome(options, rest, view) }) }),
   };

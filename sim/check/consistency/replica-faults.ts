@@ -61,7 +61,7 @@ interface Period {
 type Disturbs = (a: string, b: string) => boolean;
 
 /** Replicas must converge although these faults last, because they delay no message and no timer. */
-const HARMLESS: readonly Fault['kind'][] = ['clock-offset', 'ntp-loss', 'duplicate'];
+export const HARMLESS: readonly Fault['kind'][] = ['clock-offset', 'ntp-loss', 'duplicate'];
 
 /** The faults of a finished run that concern one group of replicas. */
 export class ReplicaFaults {

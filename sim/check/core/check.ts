@@ -180,6 +180,11 @@ export interface Check {
    * @internal
    */
   readonly isInvariant?: true;
+  /**
+   * Set if the user's function reads nodes after the faults. A search tests whether it asks too much of one that is cut off.
+   * @internal
+   */
+  readonly comparesNodes?: true;
   readonly kind: Verdict['kind'];
   /** A one-line description of the guarantee that the check verifies. */
   readonly promise: string;

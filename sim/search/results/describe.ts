@@ -31,6 +31,10 @@ function impactOf(
   return objectives.includes(verdict.check) && way !== NOT_RECOVERED ? 'slo' : 'outage';
 }
 
+const neverHeals = (verdict: Verdict | undefined, faults: FaultSchedule): boolean =>
+  (verdict?.kind === 'eventually' || verdict?.witness?.isFinalState === true) &&
+  faults.some(({ stays }) => stays === true);
+
 const otherViolations = (
   result: RunResult,
   own: Verdict | undefined,
@@ -79,6 +83,7 @@ export function describe(
     ...(kind ?? (thrown && { violation: classifyError(thrown) })),
     signature: signatureOf({ property, way: kind?.way ?? '' }, verdict, trial.faults, nodes),
     impact: impactOf(verdict, kind?.way, objectives),
+    ...(neverHeals(verdict, trial.faults) && { neverHeals: true as const }),
     ...(alsoViolates.length > 0 && { alsoViolates }),
     message: verdict?.message ?? (thrown && errorText(thrown)) ?? property,
     ...(at === undefined ? {} : { at }),

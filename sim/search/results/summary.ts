@@ -76,6 +76,8 @@ export interface Finding extends FaultPlaces {
   readonly violation?: ViolationIdentity;
   /** The class by which reports order failures. Absent for experiments, and in files from before release 0.7.0. */
   readonly impact?: 'safety' | 'outage' | 'slo';
+  /** Set if the check is about the time after the faults, and one of the repro's faults never heals. */
+  readonly neverHeals?: true;
   /** The other checks that the repro violates. Absent if there are none. */
   readonly alsoViolates?: readonly Pick<Finding, 'property' | 'way' | 'message'>[];
   /** A key that is equal for duplicates of the same failure. */

@@ -10,7 +10,7 @@
 import { guarded } from '../../base/guarded.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import type { FaultSchedule } from '../../faults/core/schedule.ts';
-import { nodesInside } from '../../faults/core/targets.ts';
+import { coverOf } from '../../faults/nemesis/cover.ts';
 import type { NemesisLimits } from '../../faults/nemesis/limits.ts';
 import type { NemesisNode, NemesisTopology } from '../../faults/nemesis/topology.ts';
 import type { RandomStream } from '../../random/stream.ts';
@@ -60,49 +60,4 @@ function isMinority(hit: readonly string[], nodes: readonly NemesisNode[], most:
     const lost = members.filter(({ id }) => hit.includes(id)).length;
     return lost <= Math.min(most, Math.ceil(members.length / 2) - 1);
   });
-}
-
-/**
- * Returns the smallest set of nodes such that the fault affects only those nodes and their links. Returns undefined if
- * the fault cannot be made permanent.
- */
-export function coverOf(fault: Fault, nodes: readonly NemesisNode[]): readonly string[] | undefined {
-  if (fault.for === undefined) return undefined;
-  switch (fault.kind) {
-    case 'traffic-spike':
-    case 'hot-key':
-      return undefined;
-    case 'partition':
-    case 'flapping':
-      return smallSides(fault.groups, nodes);
-    case 'partition-partial':
-      return [...new Set(fault.pairs.map(([a]) => a))];
-    case 'zone-outage':
-    case 'region-outage':
-      return nodesInside(fault, nodes).map(({ id }) => id);
-    case 'correlated':
-    case 'noisy-neighbour':
-    case 'breakdowns':
-      return fault.nodes;
-    case 'bad-version':
-      return fault.nodes === '*' ? undefined : fault.nodes;
-    case 'clog':
-      return fault.nodes ?? smallerEnd(fault.from ?? '*', fault.to ?? '*');
-    default:
-      return 'node' in fault ? [fault.node] : smallerEnd(fault.from, fault.to);
-  }
-}
-
-/** Returns the nodes of all groups except the largest. */
-function smallSides(groups: readonly (readonly string[])[], nodes: readonly NemesisNode[]): readonly string[] {
-  const named = new Set(groups.flat());
-  const rest = nodes.flatMap(({ id }) => (named.has(id) ? [] : [id]));
-  const sides = groups.map((group) => (group[0] === '*' ? rest : group));
-  const largest = sides.reduce((most, side) => (side.length > most.length ? side : most), []);
-  return sides.filter((side) => side !== largest).flat();
-}
-
-function smallerEnd(from: '*' | readonly string[], to: '*' | readonly string[]): readonly string[] | undefined {
-  if (from === '*') return to === '*' ? undefined : to;
-  return to === '*' || from.length <= to.length ? from : to;
 }

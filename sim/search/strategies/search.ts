@@ -13,6 +13,7 @@ import { oneOf } from '../../base/one-of.ts';
 import { withExtension, type Extension } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
 import { isObjective } from '../../check/core/applicability.ts';
+import type { Check } from '../../check/core/check.ts';
 import { parseSchedule, schedule, scheduleJson } from '../../faults/core/schedule.ts';
 import { resolveLimits, usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
@@ -40,6 +41,8 @@ import { surveyBroadcasts, type FanOuts } from './broadcasts.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
 import type { StormPlan } from './storm.ts';
 import { withoutExtensionEffects } from '../trials/extension-effects.ts';
+import { excusingCutOffs } from '../trials/cut-off-minority.ts';
+import { decidedByLongerRun, type Decided } from '../trials/longer-runs.ts';
 import { hasPrograms } from '../trials/shrink-budget.ts';
 import {
   isExtended,
@@ -191,6 +194,8 @@ export class SearchSpace {
   #fanOuts: FanOuts | undefined;
   /** The extension of the runs whose faults may cover the whole workload. */
   private readonly extension: Extension;
+  /** The checks for which a run that ends too early is repeated with a longer one. */
+  private readonly extensible: readonly Check[];
   private readonly subject: Subject;
   private readonly measuresRecovery: boolean;
   private readonly lacksRecoveryTime: boolean;
@@ -199,14 +204,16 @@ export class SearchSpace {
   constructor(scenario: Scenario, options: SearchOptions) {
     if (options.seed === '') throw new ConfigError('seed', options.seed, 'a non-empty string');
     oneOf(options.strategy ?? 'alternate', SEARCH_STRATEGIES, 'strategy');
-    this.scenario = scenario;
     this.options = options;
     this.params = readParams(scenario.params, options.params);
     this.nemesis = nemesisOf(scenario, this.params);
-    const { declared } = this.nemesis;
+    const { declared, topology } = this.nemesis;
+    this.scenario = hasPrograms(topology) ? scenario : excusingCutOffs(scenario, topology.nodes);
     const requirements = this.nemesis.requirements();
     const keepsLength = declared.quietAfter !== undefined || this.safetyOnly;
     this.extension = keepsLength ? { by: 0, hasLoad: false } : extensionFor(requirements);
+    // The load of programs ends with their declared quiet time, and their checks need it.
+    this.extensible = keepsLength && (this.safetyOnly || hasPrograms(topology)) ? [] : requirements.checks;
     this.objectives = requirements.checks.filter(isObjective).map(({ name }) => name);
     this.measuresRecovery = measuresRecovery(requirements);
     this.lacksRecoveryTime = this.extension.by > 0 && lacksRecoveryTime(requirements);
@@ -335,7 +342,8 @@ export class SearchSpace {
     progress?.(trial.faults);
     const outcomeOf = (one: Attempt): SearchOutcome => this.outcomeOf(index, trial, one);
     const first = piloted?.result && outcomeOf(piloted);
-    if (first !== undefined && first.status !== 'violated' && !isSampled) return first;
+    if (piloted?.result && first !== undefined && first.status !== 'violated' && !isSampled)
+      return this.concluded(first, scenario, { trial, outcome: piloted });
     const rerun = (first?.status === 'violated' && (isKept ? piloted : confirm?.(trial))) || attempt(scenario, trial);
     const second = outcomeOf(rerun);
     if (isKept && second.violated.length > 0) keep(trial, rerun);
@@ -345,9 +353,23 @@ export class SearchSpace {
       const reference = plain();
       diverged(plain() !== reference);
     }
-    const judged = withoutExtensionEffects(scenario, trial, rerun);
-    const final = judged === rerun ? outcome : { ...outcomeOf(judged), digest: outcome.digest };
+    const final = this.concluded(outcome, scenario, { trial, outcome: rerun });
     return this.plan?.complete(final) ?? final;
+  }
+
+  /** Applies the further runs that decide a schedule to its outcome. The digest stays that of the first run. */
+  private concluded(first: SearchOutcome, scenario: Scenario, run: Decided): SearchOutcome {
+    const judged = withoutExtensionEffects(scenario, run.trial, run.outcome);
+    const { trial, outcome } = this.decided({ ...run, outcome: judged }, scenario);
+    return outcome === run.outcome ? first : { ...this.outcomeOf(first.index, trial, outcome), digest: first.digest };
+  }
+
+  /**
+   * Returns the trial of a schedule, with a longer run if only that shows a violation.
+   * @internal
+   */
+  decided(run: Decided, scenario: Scenario): Decided {
+    return decidedByLongerRun(scenario, this.extensible, run);
   }
 
   /** @internal */

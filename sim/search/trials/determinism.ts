@@ -5,10 +5,14 @@
  * the host's clock or randomness, or the iteration order of an unordered structure. The first differing event shows
  * where to look. Use a fresh worker for the second run to expose leaks that a long-running process hides.
  */
+import { SimulationError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import type { RunResult } from '../../run/result.ts';
-import { run } from '../../run/run.ts';
+import { orAborted } from '../../run/aborted-run.ts';
+import { run, type RunOptions } from '../../run/run.ts';
+import { listingState } from '../../run/digest-of.ts';
+import { stateFields, type StateField } from '../../trace/state-fields.ts';
 import type { TraceData } from '../../trace/trace.ts';
 import { optionsOf, type Trial } from './trial.ts';
 
@@ -21,7 +25,10 @@ export interface EventText {
 }
 
 /** The first difference between two runs. */
-export type Divergence =
+export type Divergence = {
+  /** The first field of a node's state that differs, with both values: `n1.nextId is 4 in one run and 9 in the other`. */
+  readonly field?: string;
+} & (
   | {
       readonly kind: 'event';
       /** The event's position in both traces, counted from 1. */
@@ -31,7 +38,8 @@ export type Divergence =
       readonly second?: EventText;
     }
   /** The traces agree but the results do not. `part` is the first field of the results that differs. */
-  | { readonly kind: 'outcome'; readonly part: string; readonly first: string; readonly second: string };
+  | { readonly kind: 'outcome'; readonly part: string; readonly first: string; readonly second: string }
+);
 
 /**
  * Returns the first difference between two runs, or undefined if they are identical. To locate an event, record both
@@ -40,7 +48,31 @@ export type Divergence =
 export function firstDivergence(first: RunResult, second: RunResult): Divergence | undefined {
   const event =
     first.trace === undefined || second.trace === undefined ? undefined : divergentEvent(first.trace, second.trace);
-  return event ?? divergentOutcome(first, second);
+  const divergence = event ?? divergentOutcome(first, second);
+  if (divergence === undefined) return undefined;
+  const field =
+    divergentField(changedFields(first.trace), changedFields(second.trace)) ??
+    divergentField(first.finalFields ?? [], second.finalFields ?? []);
+  return field === undefined ? divergence : { ...divergence, field };
+}
+
+/** Returns the values that the steps of a recorded run have put into states, in order. */
+function* changedFields(trace: TraceData | undefined): Generator<StateField> {
+  for (const [row, patches] of Object.entries(trace?.patches ?? {})) {
+    const node = trace?.nodes[trace.node[Number(row) - 1] as number];
+    for (const { path, value } of patches) yield* stateFields([node, ...path].join('.'), value);
+  }
+}
+
+function divergentField(first: Iterable<StateField>, second: Iterable<StateField>): string | undefined {
+  const others = second[Symbol.iterator]();
+  for (const [path, value] of first) {
+    const other = others.next().value as StateField | undefined;
+    if (other?.[0] !== path) return `${path} is ${value} in only one run`;
+    if (other[1] !== value) return `${path} is ${value} in one run and ${other[1]} in the other`;
+  }
+  const extra = others.next().value as StateField | undefined;
+  return extra && `${extra[0]} is ${extra[1]} in only one run`;
 }
 
 /**
@@ -48,8 +80,19 @@ export function firstDivergence(first: RunResult, second: RunResult): Divergence
  * difference, if any.
  */
 export function checkDeterminism(scenario: Scenario, trial: Trial): Divergence | undefined {
-  const once = (record: boolean): RunResult => run(scenario, { ...optionsOf(trial), record });
+  const once = (record: boolean): RunResult => run(listingState(scenario), { ...optionsOf(trial), record });
   return firstDivergence(once(true), once(true)) ?? firstDivergence(once(false), once(false));
+}
+
+/** Repeats a run twice, and returns the `field` of their divergence. A run that ends with an exception counts up to there. */
+export function divergentFieldOf(scenario: Scenario, options: RunOptions): string | undefined {
+  const once = (): RunResult => orAborted(() => run(listingState(scenario), { ...options, record: true }));
+  try {
+    return firstDivergence(once(), once())?.field;
+  } catch (error) {
+    if (error instanceof SimulationError) return undefined;
+    throw error;
+  }
 }
 
 const rowsOf = ({ at }: TraceData): number => at.length;

@@ -1,0 +1,111 @@
+/**
+ * Gives a scenario and its packages Node's modules. Those without I/O are used as they are. A package may also import the
+ * others, because many do so for a feature that the scenario does not use, but it cannot call them during a run.
+ */
+import { builtinModules, createRequire, isBuiltin } from 'node:module';
+import type { Plugin } from 'esbuild';
+import { isInPackages } from '../../programs/os/base/host-paths.ts';
+import { activeHost } from '../../sim/world/host-calls.ts';
+import { declareFiles, FILES } from './placeholders.ts';
+
+const WITH_IO =
+  /^(_http_|_tls_)|^(child_process|cluster|dgram|dns|fs|http2?|https|inspector|net|repl|sqlite|test|tls|trace_events|wasi|worker_threads)(\/|$)/;
+/** The functions of those modules that only compute. */
+const COMPUTING = /^(isIP|validateHeader)/;
+
+const AS_PROGRAM = 'run code that needs it as a program with machines()';
+
+const idOf = (specifier: string): string => specifier.replace(/^node:/, '');
+const hasIo = (specifier: string): boolean => WITH_IO.test(idOf(specifier));
+
+const READER = declareFiles('files');
+const PROMISES = `{ readFile: async (...a) => files.readFileSync(...a), readdir: async (...a) => files.readdirSync(...a) }`;
+
+/** The parts of `node:fs` that the scenario's own files can import. */
+const DATA_MODULES: Readonly<Record<string, string>> = {
+  fs: `${READER}
+export const { readFileSync, readdirSync, existsSync } = files;
+export const promises = ${PROMISES};
+export default { readFileSync, readdirSync, existsSync, promises };`,
+  'fs/promises': `${READER}
+export const { readFile, readdir } = ${PROMISES};
+export default { readFile, readdir };`,
+};
+
+/** An ES module has no `require`, so a CommonJS package gets the module through this one. */
+const required = (id: string): string => `import builtin from 'node:${id}'; module.exports = builtin;`;
+
+const BUILT_IN = new RegExp(`^node:|^(${builtinModules.join('|')})$`);
+const RESOLVING = 'orrery.dataFiles';
+
+export const nodeModulesPlugin: Plugin = {
+  name: 'orrery-node-modules',
+  setup(build) {
+    build.onResolve({ filter: BUILT_IN }, async ({ path, kind, importer, resolveDir, pluginData }) => {
+      if (pluginData === RESOLVING || !isBuiltin(path)) return undefined;
+      // A package of the same name, such as `url`, takes precedence.
+      const installed = path.startsWith('node:')
+        ? undefined
+        : await build.resolve(path, { kind, resolveDir, pluginData: RESOLVING });
+      if (installed?.errors.length === 0) return installed;
+      const id = idOf(path);
+      if (hasIo(id) && isInPackages(importer)) return { path: id, namespace: 'without-io' };
+      if (hasIo(id) && !(id in DATA_MODULES)) return undefined;
+      const isWrapped = id in DATA_MODULES || kind === 'require-call';
+      return isWrapped ? { path: id, namespace: 'data-files' } : { path: `node:${id}`, external: true };
+    });
+    build.onLoad({ filter: /.*/, namespace: 'data-files' }, ({ path }) => ({
+      contents: DATA_MODULES[path] ?? required(path),
+    }));
+    build.onLoad({ filter: /.*/, namespace: 'without-io' }, ({ path }) => ({
+      contents: `module.exports = ${FILES}.builtIn(${JSON.stringify(path)});`,
+    }));
+  },
+};
+
+/** Adds the remedy to an error of esbuild about a module that a scenario cannot use. */
+export function withModuleAdvice(message: string): string {
+  if (message.startsWith('No loader is configured for ".node" files'))
+    return `${message}: a scenario cannot bundle a native addon; use the package's JavaScript or WebAssembly build`;
+  const [, name = ''] = /^Could not resolve "(.+)"/.exec(message) ?? [];
+  if (!isBuiltin(name) && !message.includes('"data-files:')) return message;
+  return `${message}: a scenario can use only Node's modules without I/O, and readFileSync, readdirSync and existsSync of fs; ${AS_PROGRAM}`;
+}
+
+/** Returns a function that works as usual while a package loads, and throws during a run. */
+function outsideRuns(name: string, original: () => unknown): unknown {
+  const reject = (): void => {
+    const host = activeHost();
+    if (host === undefined) return;
+    // A library may catch the error and carry on.
+    host.dropped.note('I/O');
+    throw new Error(
+      `${name}() is real I/O, which a simulation cannot do: pass the library a transport or store that uses ctx, or ${AS_PROGRAM}`,
+    );
+  };
+  return new Proxy(original, {
+    apply: (...call) => (reject(), Reflect.apply(...call)),
+    construct: (...call) => (reject(), Reflect.construct(...call)),
+  });
+}
+
+function withoutIo(id: string): object {
+  const module = process.getBuiltinModule(`node:${id}`) as Readonly<Record<string, unknown>>;
+  const members = Object.keys(module).map((key) => {
+    if (key === 'promises') return [key, withoutIo(`${id}/promises`)];
+    const member = module[key];
+    const isKept = typeof member !== 'function' || COMPUTING.test(key);
+    return [key, isKept ? member : outsideRuns(`${id}.${key}`, member as () => unknown)];
+  });
+  return Object.fromEntries(members);
+}
+
+/** Returns the functions with which a bundle's packages load modules. `readers` replace those of `node:fs`. */
+export function moduleLoaders(readers: object): object {
+  const builtIn = (id: string): object => ({ ...withoutIo(id), ...(id === 'fs' && readers) });
+  const requireIn = (file: string): unknown => {
+    const own = createRequire(file);
+    return Object.assign((id: string) => (isBuiltin(id) && hasIo(id) ? builtIn(idOf(id)) : own(id)), own);
+  };
+  return { builtIn, requireIn };
+}

@@ -1,0 +1,184 @@
+/**
+ * A search can cut off a minority for ever, to test that the majority carries on (quorum-core.ts). No protocol can then satisfy a
+ * check such as "all replicas converge". Experiments tell that from a majority that is stuck:
+ *
+ * 1. `majority holds`: the check holds if the cut-off nodes appear to be gone, or if each of their peers in turn stands in for
+ *    them.
+ * 2. `data is cut off`: the same is true in a run in which the cut-off nodes can send but not receive, and the check cannot
+ *    do without these nodes. The majority then lacks only their own updates. One that waits for their responses is still stuck.
+ *
+ * Such a check counts as not evaluated. Any other violation is a finding.
+ */
+import { SimulationError } from '../../base/errors.ts';
+import type { Micros } from '../../base/time.ts';
+import { HARMLESS } from '../../check/consistency/replica-faults.ts';
+import type { Check } from '../../check/core/check.ts';
+import { withheld } from '../../check/core/not-evaluated.ts';
+import type { Verdict } from '../../check/core/verdict.ts';
+import { partitionOneWay } from '../../faults/constructors/partition.ts';
+import type { Fault } from '../../faults/core/fault.ts';
+import { coverOf } from '../../faults/nemesis/cover.ts';
+import type { FaultFamily } from '../../faults/nemesis/family.ts';
+import type { NemesisNode } from '../../faults/nemesis/topology.ts';
+import type { FinishedRun, Scenario } from '../../run/scenario.ts';
+import { familyOf } from './families.ts';
+import { withStandIns, type StandIns } from './stand-in-views.ts';
+
+const EXCUSES = {
+  'majority holds': 'the other nodes satisfy the check',
+  'data is cut off': 'the others lack only the updates that it cannot send them',
+} as const;
+
+/** The families whose faults can keep a node's own messages from arriving. */
+const SILENCING: readonly FaultFamily[] = [
+  'crash',
+  'shutdown',
+  'pause',
+  'slow',
+  'partition',
+  'clog',
+  'delay',
+  'loss',
+  'bandwidth',
+  'zone',
+];
+
+const MOST_PEERS = 8;
+
+/** What a run has shown about one check: whether it holds as it is, with the minority gone, and with every stand-in. */
+type Views = Readonly<Record<'plain' | 'gone' | 'standIns', boolean>>;
+
+class CutOff {
+  private readonly minority: readonly string[];
+  private readonly run: FinishedRun;
+  private readonly nodes: readonly NemesisNode[];
+  private readonly permanent: readonly Fault[];
+  private readonly from: Micros;
+
+  constructor(run: FinishedRun, nodes: readonly NemesisNode[]) {
+    this.run = run;
+    this.nodes = nodes;
+    this.permanent = run.faults.filter(({ stays, kind }) => stays === true && !HARMLESS.includes(kind));
+    this.minority = [...new Set(this.permanent.flatMap((fault) => coverOf(fault, nodes) ?? []))];
+    this.from = Math.min(...this.permanent.map(({ at }) => at));
+  }
+
+  /** The faults of a stored repro need not leave any peer. */
+  get isMinority(): boolean {
+    const [first] = this.minority.length === 0 ? [] : this.standInChoices();
+    return first !== undefined && [...first.values()].every((peer) => peer !== undefined);
+  }
+
+  /** Returns the excuse for each of these checks that has one. */
+  excuses(given: readonly Check[]): Map<string, keyof typeof EXCUSES> {
+    const excuses = new Map<string, keyof typeof EXCUSES>();
+    const checks = this.withoutLastingDamage(given);
+    for (const [name, { gone, standIns }] of this.viewsOf(checks, this.run.faults))
+      if (gone || standIns) excuses.set(name, 'majority holds');
+    const others = checks.filter(({ name }) => !excuses.has(name));
+    for (const [name, { plain, gone, standIns }] of this.viewsOf(others, this.onlySending()))
+      if (standIns && !(plain && gone)) excuses.set(name, 'data is cut off');
+    return excuses;
+  }
+
+  /** A check of the final state can be about safety. If it fails although the faults heal, the cut is not its cause. */
+  private withoutLastingDamage(checks: readonly Check[]): readonly Check[] {
+    if (checks.every(({ kind }) => kind === 'eventually')) return checks;
+    const { faults, healedAt, end } = this.run;
+    const until = healedAt + Math.ceil((end - healedAt) / 4);
+    const healed = faults.map((fault) => {
+      const { stays, ...rest } = fault;
+      return stays === true ? ({ ...rest, for: until - fault.at } as Fault) : fault;
+    });
+    const verdicts = this.verdictsOf(healed, (declared) => declared);
+    return checks.filter(({ name, kind }) => kind === 'eventually' || holds(verdicts, name));
+  }
+
+  /** Returns the faults with which the minority is up and can send, but receives nothing. */
+  private onlySending(): readonly Fault[] | undefined {
+    const silencing = this.permanent.filter((fault) => SILENCING.includes(familyOf(fault)));
+    const [first] = silencing;
+    const majority = this.nodes.flatMap(({ id }) => (this.minority.includes(id) ? [] : id));
+    if (first === undefined || majority.length === 0) return undefined;
+    const deaf = partitionOneWay({ from: majority, to: this.minority, at: this.from, stays: true });
+    const others = this.run.faults.filter((fault) => !silencing.includes(fault));
+    return [...others, { ...deaf, id: first.id }];
+  }
+
+  /** Returns one choice for each peer: a node of the same role and group outside the minority. */
+  private standInChoices(): readonly StandIns[] {
+    const outside = this.nodes.filter(({ id }) => !this.minority.includes(id));
+    const peers = this.nodes
+      .filter(({ id }) => this.minority.includes(id))
+      .map(({ id, role, group }) => [id, outside.filter((one) => one.role === role && one.group === group)] as const);
+    const count = Math.min(MOST_PEERS, Math.max(...peers.map(([, own]) => own.length)));
+    return Array.from({ length: count }, (_, k) => new Map(peers.map(([id, own]) => [id, own[k % own.length]?.id])));
+  }
+
+  /** Evaluates the checks in all views of one run. */
+  private viewsOf(checks: readonly Check[], faults: readonly Fault[] | undefined): Map<string, Views> {
+    if (checks.length === 0 || faults === undefined) return new Map();
+    const gone: StandIns = new Map(this.minority.map((id) => [id, undefined]));
+    const views = [new Map(), gone, ...this.standInChoices()];
+    const verdicts = this.verdictsOf(faults, (declared) =>
+      declared
+        .filter(({ name }) => checks.some((one) => one.name === name))
+        .flatMap((check) => views.map((view, i) => withStandIns(check, `${i} ${check.name}`, view, this.from))),
+    );
+    return new Map(
+      checks.map(({ name }) => {
+        const [plain = false, isGone = false, ...standIns] = views.map((_, i) => holds(verdicts, `${i} ${name}`));
+        return [name, { plain, gone: isGone, standIns: standIns.every(Boolean) }];
+      }),
+    );
+  }
+
+  /** A run that ends with an error has no verdicts, and so excuses nothing. */
+  private verdictsOf(
+    faults: readonly Fault[],
+    change: (declared: readonly Check[]) => readonly Check[],
+  ): readonly Verdict[] {
+    const { review: _, ...scenario } = this.run.scenario;
+    try {
+      return this.run.repeat(
+        { ...scenario, recovery: false, checks: (built) => change(scenario.checks(built)) },
+        faults,
+      );
+    } catch (error) {
+      if (error instanceof SimulationError) return [];
+      throw error;
+    }
+  }
+}
+
+const holds = (verdicts: readonly Verdict[], name: string): boolean =>
+  verdicts.some(({ check, status }) => check === name && status === 'held');
+
+/** `converges` is undecided by itself if a permanent fault separates the replicas that differ. */
+const isInDoubt = ({ status, reason, unjudged }: Verdict): boolean =>
+  status === 'violated' || (reason === 'fault-never-heals' && unjudged !== true);
+
+const ADVICE = 'list its kind in nemesis.limits.mustHeal if the system need not survive that';
+
+function review(verdicts: readonly Verdict[], run: FinishedRun, nodes: readonly NemesisNode[]): readonly Verdict[] {
+  if (!run.faults.some(({ stays }) => stays === true)) return verdicts;
+  const doubted = run.checks.filter(
+    ({ name, comparesNodes }) => comparesNodes && verdicts.some((one) => one.check === name && isInDoubt(one)),
+  );
+  const cutOff = new CutOff(run, nodes);
+  if (doubted.length === 0 || !cutOff.isMinority) return verdicts;
+  const excuses = cutOff.excuses(doubted);
+  return verdicts.map((verdict) => {
+    const excuse = excuses.get(verdict.check);
+    if (excuse !== undefined)
+      return withheld(verdict, `a fault on a minority never heals, and ${EXCUSES[excuse]}`, 'fault-never-heals');
+    const isOpen = verdict.status === 'undecided' && doubted.some(({ name }) => name === verdict.check);
+    return isOpen ? { ...verdict, message: `${verdict.message}; ${ADVICE}` } : verdict;
+  });
+}
+
+/** Returns a scenario whose runs do not blame the system for a minority that is cut off. */
+export const excusingCutOffs = (scenario: Scenario, nodes: readonly NemesisNode[]): Scenario => ({
+  ...scenario,
+  review: (verdicts, run) => review(verdicts, run, nodes),
+});

@@ -1,0 +1,53 @@
+/** Repeats a schedule with a longer run if it has ended before a liveness check could be decided. */
+import { conditionsOf, withExtension } from '../../base/run-seed.ts';
+import { ms, type Micros } from '../../base/time.ts';
+import type { Check } from '../../check/core/check.ts';
+import type { Verdict } from '../../check/core/verdict.ts';
+import type { Scenario } from '../../run/scenario.ts';
+import { withoutExtensionEffects } from './extension-effects.ts';
+import { attempt, type Attempt, type Trial } from './trial.ts';
+
+/** Each further run is at least twice as long as the one before. */
+const MOST_RUNS = 3;
+
+/** A custom check need not state a reason, and is then `inconclusive`. */
+const NEEDS_TIME: readonly Verdict['reason'][] = ['run-too-short', 'work-pending', 'inconclusive'];
+
+const needsTime = ({ kind, status, unjudged, reason }: Verdict): boolean =>
+  kind === 'eventually' && status === 'undecided' && unjudged !== true && NEEDS_TIME.includes(reason);
+
+export interface Decided {
+  readonly trial: Trial;
+  readonly outcome: Attempt;
+}
+
+/**
+ * Returns the longer trial if it violates such a check. Otherwise the trial stays, and only these checks take their verdicts
+ * from the longer run, because others may depend on its length. `checks` are those that the scenario declares.
+ */
+export function decidedByLongerRun(scenario: Scenario, checks: readonly Check[], first: Decided): Decided {
+  const { trial, outcome } = first;
+  let { result } = outcome;
+  if (result === undefined) return first;
+  const { base, extension = { by: 0, hasLoad: false } } = conditionsOf(trial.seed);
+  const duration = result.engine.reached - extension.by;
+  let length: Micros = result.engine.reached;
+  for (let runs = 0; runs < MOST_RUNS; runs++) {
+    const waiting: readonly string[] = result.verdicts.filter(needsTime).map(({ check }) => check);
+    const open = checks.filter(({ name }) => waiting.includes(name));
+    if (open.length === 0) break;
+    length += Math.max(length, ...open.map(({ recoveryTime = 0 }) => recoveryTime));
+    const by = Math.ceil((length - duration) / ms(1)) * ms(1);
+    const longer = { ...trial, seed: withExtension(base, { ...extension, by }) };
+    const later = withoutExtensionEffects(scenario, longer, attempt(scenario, longer));
+    // A longer run can exceed a limit of the scenario.
+    if (later.result === undefined) break;
+    const decided = later.result.verdicts.filter(({ check }) => open.some(({ name }) => name === check));
+    if (decided.some(({ status }) => status === 'violated')) return { trial: longer, outcome: later };
+    const verdicts: readonly Verdict[] = result.verdicts.map(
+      (one) => decided.find(({ check }) => check === one.check) ?? one,
+    );
+    result = { ...result, verdicts };
+  }
+  return result === outcome.result ? first : { trial, outcome: { result } };
+}
