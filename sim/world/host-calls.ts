@@ -4,11 +4,13 @@
  * Globals are replaced only for the length of a run. Each function has one lasting wrapper, which calls the original outside
  * a run. A library may therefore keep a reference to it.
  */
+import { valueAt } from '../base/collections.ts';
 import { standIns } from '../base/stand-ins.ts';
 import { CLOCKS } from './host-clocks.ts';
 import { CONSOLE } from './host-console.ts';
 import type { HostFunction, Owner, Replacement } from './host-functions.ts';
 import { LOCAL_FUNCTIONS } from './host-locale.ts';
+import { holderOf, Patch, type Properties } from './host-patch.ts';
 import { RANDOMNESS } from './host-random.ts';
 import { GLOBAL_TIMERS, OTHER_CALLBACKS } from './host-timers.ts';
 import type { SimulatedHost } from './simulated-host.ts';
@@ -38,18 +40,20 @@ function currentHost(): SimulatedHost | undefined {
   return host?.applies === true ? host : undefined;
 }
 
+const modules = new Map<string, unknown>();
+
 /** Returns undefined in a browser. */
 const nodeModule = <Name extends keyof NodeModules>(name: Name): NodeModules[Name] | undefined =>
-  globals.process?.getBuiltinModule?.(name) as NodeModules[Name] | undefined;
+  globals.process && (valueAt(modules, name, () => globals.process?.getBuiltinModule?.(name)) as NodeModules[Name]);
 
 const originalOf = (given: HostFunction): HostFunction => Reflect.get(given, ORIGINAL) ?? given;
 
 const isModule = ({ path }: Owner): boolean => path[0]?.startsWith('node:') === true;
 
-function objectOf(owner: Owner): object | undefined {
-  if (isModule(owner)) return nodeModule(owner.path[0] as keyof NodeModules);
-  let object: object | undefined = globals;
-  for (const key of owner.path) object = object && Reflect.get(object, key);
+function objectOf(owner: Owner): Properties | undefined {
+  if (isModule(owner)) return nodeModule(owner.path[0] as keyof NodeModules) as Properties | undefined;
+  let object: Properties | undefined = globals;
+  for (const key of owner.path) object = object?.[key] as Properties | undefined;
   return object;
 }
 
@@ -70,11 +74,14 @@ class Slot {
   private readonly wrappers = new WeakMap<HostFunction, HostFunction>();
   /** The host's own function, by which a later one is known to be a stub. */
   private initial: HostFunction | undefined = undefined;
+  private last: Patch | undefined = undefined;
+  private readonly isInModule: boolean;
 
   constructor(owner: Owner, key: string, replacement: Replacement) {
     this.owner = owner;
     this.key = key;
     this.replacement = replacement;
+    this.isInModule = isModule(owner);
     // Node takes time to load crypto, so its functions are first seen in a run.
     if (owner.isNative || replacement.isGetter || RANDOMNESS.includes(owner) || hasFakeTimers()) return;
     const found: unknown = Reflect.get(objectOf(owner) ?? {}, key);
@@ -95,7 +102,7 @@ class Slot {
   }
 
   /** Returns `found` itself if it is a wrapper already, or a stub that is left alone. */
-  wrapperOf(found: HostFunction): HostFunction {
+  private wrapperOf(found: HostFunction): HostFunction {
     let wrapper = this.wrappers.get(found);
     if (wrapper !== undefined) return wrapper;
     const original = originalOf(found);
@@ -106,40 +113,25 @@ class Slot {
     return wrapper;
   }
 
-  /** Replaces the property, and returns the function that restores it. */
-  replace(object: object): Undo | undefined {
-    if (this.replacement.isGetter) return this.replaceGetter(object);
-    const { key } = this;
-    const found: unknown = Reflect.get(object, key);
+  /** Replaces the property of an object, or of its prototype. Returns undefined if there is nothing to replace. */
+  replace(given: Properties): Patch | undefined {
+    const { key, replacement } = this;
+    const object = holderOf(given, key);
+    if (object === undefined) return undefined;
+    const found = replacement.isGetter ? Object.getOwnPropertyDescriptor(object, key)?.get : object[key];
     if (typeof found !== 'function') return undefined;
-    const wrapper = this.wrapperOf(found as HostFunction);
-    if (wrapper === found) return undefined;
-    const isOwn = Object.hasOwn(object, key);
-    if (!Reflect.set(object, key, wrapper)) return undefined;
-    // Libraries compare the constructor of an object with the global class.
-    const { prototype } = found as { prototype?: { constructor: unknown } };
-    const isClass = this.replacement.construct !== undefined && prototype?.constructor === found;
-    if (isClass) Reflect.set(prototype, 'constructor', wrapper);
-    return () => {
-      if (isClass) Reflect.set(prototype, 'constructor', found);
-      if (Reflect.get(object, key) !== wrapper) return;
-      if (isOwn) Reflect.set(object, key, found);
-      else Reflect.deleteProperty(object, key);
-    };
+    if (found === this.last?.wrapper) return undefined;
+    if (found !== this.last?.found || object !== this.last.object) {
+      const wrapper = this.wrapperOf(found as HostFunction);
+      if (wrapper === found) return undefined;
+      this.last = new Patch(object, key, replacement, found as HostFunction, wrapper);
+    }
+    return this.last.apply() ? this.last : undefined;
   }
 
   /** The wrappers of the functions in Node's modules stay, because updating their named imports is too slow for every run. */
-  staysReplaced(object: object): boolean {
-    return isModule(this.owner) && originalOf(Reflect.get(object, this.key)) === this.initial;
-  }
-
-  private replaceGetter(given: object): Undo | undefined {
-    const { key } = this;
-    const object: object = Object.hasOwn(given, key) ? given : (Object.getPrototypeOf(given) ?? given);
-    const found = Object.getOwnPropertyDescriptor(object, key)?.get as HostFunction | undefined;
-    const get = found && this.wrapperOf(found);
-    if (get === found || !Reflect.defineProperty(object, key, { get: get as HostFunction })) return undefined;
-    return () => Reflect.defineProperty(object, key, { get: found as HostFunction });
+  staysReplaced({ found }: Patch): boolean {
+    return this.isInModule && originalOf(found) === this.initial;
   }
 }
 
@@ -184,7 +176,7 @@ const OWNERS = [...RANDOMNESS, ...CLOCKS, ...LOCAL_FUNCTIONS, CONSOLE, GLOBAL_TI
   .toSorted((a, b) => b.path.length - a.path.length)
   .map((owner) => ({ owner, slots: Object.entries(owner.replacements).map((entry) => new Slot(owner, ...entry)) }));
 
-const undos: Undo[] = [];
+const patches: Patch[] = [];
 let users = 0;
 
 /** Puts the wrappers in place, until the returned function and those of all earlier calls have been called. */
@@ -194,17 +186,27 @@ function replaceFunctions(only?: Owner): Undo {
     const object = only === undefined || only === owner ? objectOf(owner) : undefined;
     if (object === undefined) continue;
     for (const slot of slots) {
-      const undo = slot.replace(object);
-      if (undo === undefined) continue;
-      if (slot.staysReplaced(object)) hasChangedModule = true;
-      else undos.push(undo);
+      const patch = slot.replace(object);
+      if (patch === undefined) continue;
+      if (slot.staysReplaced(patch)) hasChangedModule = true;
+      else patches.push(patch);
     }
   }
   if (hasChangedModule) nodeModule('node:module')?.syncBuiltinESMExports();
   users++;
   return () => {
-    if (--users === 0) while (undos.length > 0) undos.pop()?.();
+    if (--users === 0) while (patches.length > 0) patches.pop()?.undo();
   };
+}
+
+/** Keeps the wrappers in place while `work` makes many runs, so that each need not replace and restore them. */
+export function withHostWrappers<T>(work: () => T): T {
+  const restore = replaceFunctions();
+  try {
+    return work();
+  } finally {
+    restore();
+  }
 }
 
 /** Reports the promises and the other asynchronous resources of Node to the active run. */

@@ -33,6 +33,7 @@ import { messageOf } from '../../host/error-location.ts';
 import { Exit } from '../../host/exit-codes.ts';
 import { listingState } from '../../../sim/run/digest-of.ts';
 import { divergentFieldOf } from '../../../sim/search/trials/determinism.ts';
+import { withHostWrappers } from '../../../sim/world/host-calls.ts';
 import { withHostGuard } from '../../host/host-guard.ts';
 import { postNote, serve, watched } from '../../host/run-activity.ts';
 import { loadWorkerScenario } from '../../load/worker-scenario.ts';
@@ -121,7 +122,10 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
       const { withInputs } = await import('../../../programs/setup/inputs.ts');
       return await inOwnTurn(() => withInputs(() => withHostGuard(() => answer(loaded, task))));
     }
-    return await inOwnTurn(() => withHostGuard(() => answer(loaded, task)));
+    const work = (): ReturnType<typeof answer> => answer(loaded, task);
+    return await inOwnTurn(() =>
+      withHostGuard(runsPrograms(setting.source ?? {}) ? work : () => withHostWrappers(work)),
+    );
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)
       return { refused: textOf(error) };
