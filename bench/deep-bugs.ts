@@ -42,15 +42,17 @@ async function measure(): Promise<void> {
     process.stderr.write(`${name} …\n`);
     for (const { engine, strategy } of columns)
       schedulesToFinding(engine, name, { seed: 'warm-up', strategy, fixed: true, most: WARM_UP });
-    // The columns take turns, so that a change in the machine's speed affects them alike.
-    const rounds = seeds.map((seed) =>
-      columns.map(({ engine, strategy }) => {
+    // The columns take turns, and so does their order, so that a change in the machine's speed affects them alike.
+    const rounds = seeds.map((seed, round) => {
+      const inOrder = <T>(list: readonly T[]): readonly T[] => (round % 2 === 0 ? list : list.toReversed());
+      const measured = inOrder(columns).map(({ engine, strategy }) => {
         const before = process.cpuUsage();
         const schedules = schedulesToFinding(engine, name, { seed, strategy, fixed, most });
         const { user, system } = process.cpuUsage(before);
         return { schedules, milliseconds: (user + system) / 1_000 };
-      }),
-    );
+      });
+      return inOrder(measured);
+    });
     return {
       bug: name,
       schedules: columns.map((_, i) => rounds.map((round) => round[i]!.schedules)),
