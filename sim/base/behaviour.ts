@@ -48,11 +48,12 @@ export type LegacyOptions = {
    * not run. Every `legacy` option implies it.
    * @defaultValue The behaviour of this release.
    */
-  behaviour?: typeof Behaviour.v0_7 | undefined;
+  behaviour?: 7 | undefined;
 };
 
 export type LegacyFlags<Flag = true> = { [Name in Exclude<keyof LegacyOptions, 'behaviour'>]?: Flag } & {
-  behaviour?: typeof Behaviour.v0_7 | Exclude<Flag, true>;
+  /** Set to `7` if the run behaves as in Orrery 0.7.0. */
+  behaviour?: 7 | undefined;
 };
 
 const FLAGS = [

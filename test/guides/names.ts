@@ -27,11 +27,12 @@ const FOREIGN = new Set(
     'Server Redis FeignClient serviceId getenv kafkaTemplate sendToQueue KafkaListener',
     // Node, HTTP and npm packages
     'fsyncSync Connection --import autoResendUnfulfilledCommands testTimeout includeErrorInReport jest.mock',
-    'lru-cache ttlResolution randomUUID randomBytes randomInt randomFillSync getRandomValues',
     // pnpm and Yarn
     'onlyBuiltDependencies approvedGitRepositories nodeLinker node-modules',
     // The functions of a workload's adapter, and the parameter of `figures`
     'publish subscribe add read write release total',
+    // A method that the reader adds to an object
+    'snapshot',
     // Examples of the reader's own names
     'CartService shop-cart redis-cache db-replica db-2 orders-consumer kafka-billing carts-db order-1 order-106',
   ].flatMap((names) => names.split(' ')),
