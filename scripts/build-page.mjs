@@ -39,11 +39,16 @@ const shared = {
 async function engineWith(modules, names) {
   const imports = modules.map((path, i) => `import * as m${i} from './${path}';`);
   const values = modules.map((_, i) => (names ? `[${names[i].map((name) => `m${i}.${name}`).join()}]` : `m${i}`));
-  const offered = `self.orrery = { serve, modules: [${values.join()}] };`;
+  const offered = `self.orrery = { serve, beginLoading, modules: [${values.join()}] };`;
   const { metafile, outputFiles } = await build({
     ...shared,
     stdin: {
-      contents: ["import { serve } from './reports/page/engine/serve.ts';", ...imports, offered].join('\n'),
+      contents: [
+        "import { serve } from './reports/page/engine/serve.ts';",
+        "import { beginLoading } from './sim/world/host-loading.ts';",
+        ...imports,
+        offered,
+      ].join('\n'),
       resolveDir: ROOT,
       loader: 'ts',
     },

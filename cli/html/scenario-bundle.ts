@@ -60,14 +60,20 @@ function scenariosToServe(scenarios: readonly PageScenario[]): Plugin {
   return {
     name: 'scenarios-to-serve',
     setup(build) {
-      build.onResolve({ filter: /^(page|scenario):\d+$/ }, ({ path }) => {
+      build.onResolve({ filter: /^(page|loading|scenario):\d+$/ }, ({ path }) => {
         const [namespace, index] = path.split(':');
         return { namespace: namespace as string, path: index as string };
       });
       build.onLoad({ filter: /.*/, namespace: 'page' }, ({ path }) => ({
-        contents: `import * as scenario from ${JSON.stringify(scenarios[Number(path)]?.file ?? `scenario:${path}`)};
+        contents: `import { endLoading } from 'loading:0';
+import * as scenario from ${JSON.stringify(scenarios[Number(path)]?.file ?? `scenario:${path}`)};
+endLoading();
 self.orrery.serve(Object.values(scenario), self);`,
         resolveDir: inPackage('.'),
+      }));
+      // The scenario's top level sees the same host as under the command line.
+      build.onLoad({ filter: /.*/, namespace: 'loading' }, () => ({
+        contents: 'export const endLoading = self.orrery.beginLoading();',
       }));
       build.onLoad({ filter: /.*/, namespace: 'scenario' }, ({ path }) => ({
         contents: scenarios[Number(path)]?.code ?? '',

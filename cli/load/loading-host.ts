@@ -1,14 +1,14 @@
-/** Gives the top level of a scenario's modules the date and the repeatable randomness that a run has. */
+/** Simulates the host for a scenario's modules while they load, but not for the other work of the command. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { World } from '../../sim/internal.ts';
 import { interceptLoading } from '../../sim/world/host-calls.ts';
-import { SimulatedHost } from '../../sim/world/simulated-host.ts';
+import { newLoadingHost } from '../../sim/world/host-loading.ts';
+import type { SimulatedHost } from '../../sim/world/simulated-host.ts';
 
 const loads = new AsyncLocalStorage<{ host: SimulatedHost | undefined }>();
 
 /** A library that keeps `Date.now` or `setTimeout` in a variable when it loads gets the function that later runs use. */
 export async function withSimulatedHost<T>(evaluate: () => Promise<T>): Promise<T> {
-  const load: { host: SimulatedHost | undefined } = { host: new SimulatedHost(new World({ seed: 'load' })) };
+  const load: { host: SimulatedHost | undefined } = { host: newLoadingHost() };
   const restore = interceptLoading(() => loads.getStore()?.host);
   try {
     return await loads.run(load, evaluate);

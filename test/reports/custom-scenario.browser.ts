@@ -78,6 +78,19 @@ describeInBrowser('the report of a custom scenario', (browser) => {
     expect(statSync(pageOf('seed')).size).toBeLessThan(statSync(pageOf('recorded')).size);
   });
 
+  test('replays with its digest if its top level reads the host and saves setTimeout', async () => {
+    const top = `const later = setTimeout; const loaded = [Date.now(), Math.random()];
+      import { webcrypto } from 'node:crypto';`;
+    const init =
+      'init() { const state = { balls: 0, loaded }; later(() => (state.id = webcrypto.randomUUID()), 5); return state; }';
+    writeFileSync(join(folder, 'timers.ts'), top + OWN.replace('init: () => ({ balls: 0 })', init));
+    orrery('run', 'timers.ts', '--reporter', 'html', '--out', 'timers');
+    const { page, complaints, close } = await visit(browser(), pathToFileURL(pageOf('timers')).href);
+    expect(await saidAgain(page)).toMatch(/^✓ Replayed in the browser: digest matches/);
+    expect(complaints).toEqual([]);
+    await close();
+  });
+
   test('shows the window around the violation, with a warning, if the run is too long to record in full @long', async () => {
     const long = ['-p', 'most=100000', '-p', 'last=140000'];
     orrery('run', 'own.ts', ...long, '--reporter', 'html', '--out', 'long');
