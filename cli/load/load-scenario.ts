@@ -14,6 +14,7 @@ import { inspect } from 'node:util';
 import { currentName, SCENARIO_FILES, underOldName } from '../../compat/scenario-names.ts';
 import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
+import type { ActorWarning } from '../../sim/world/actor-warning.ts';
 import type { ScenarioPlan } from '../../compose/base/model.ts';
 import { isComposeFile } from '../compose/files.ts';
 import { accepting, withAcceptedComment, withoutAcceptedComment } from './accepted-callbacks.ts';
@@ -21,7 +22,7 @@ import { bundler } from './bundler.ts';
 import { classicFile } from './classic-designs.ts';
 import { COMMONJS_VARIABLES, withCommonJsVariables } from './commonjs-variables.ts';
 import { DataFiles, IMPORT_META, importMetaPlugin, OWN_FOLDER } from './data-files.ts';
-import { nodeModulesPlugin, withModuleAdvice } from './node-modules.ts';
+import { isMissingFunction, nodeModulesPlugin, withModuleAdvice } from './node-modules.ts';
 import { wasmPlugin } from './wasm-plugin.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
@@ -212,20 +213,21 @@ async function loadCompose(path: string): Promise<LoadedScenario[]> {
 
 /** Returns the default export of a user's file other than a scenario file. */
 export const importFile = async (path: string): Promise<unknown> =>
-  importCode((await bundleOf(resolve(path))).bundle, path, new DataFiles(dirname(resolve(path))), false);
+  importCode((await bundleOf(resolve(path))).bundle, path, new DataFiles(dirname(resolve(path))));
 
 /** Loads a bundle that `loadFile` has produced. */
 export async function loadBundle(bundle: string, path: string): Promise<LoadedScenario[]> {
   const file = resolve(path);
   const json = designJsonIn(bundle);
   const data = new DataFiles(dirname(file));
+  const dropped: ActorWarning[] = [];
   const exported = await (json === undefined
-    ? importCode(bundle, path, data)
+    ? importCode(bundle, path, data, dropped)
     : loading(path, () => scenarioOfJson(json)));
   const code = json === undefined ? await codeDigest(bundle, data) : textDigest(json);
   const list = Array.isArray(exported) ? (exported as unknown[]) : [exported];
   if (list.length === 0) throw new ConfigError(`${path}: default export`, exported, 'at least one scenario');
-  const warnings = unusedFlows(bundle);
+  const warnings = [...unusedFlows(bundle), ...dropped];
   const scenarios = list.map((one) =>
     accepting(withWarnings(data.recordedIn(checkScenario(one, path), bundle), warnings), bundle),
   );
@@ -295,6 +297,8 @@ async function bundleOf(
       define: contents === undefined ? { ...IMPORT_META, ...COMMONJS_VARIABLES } : OWN_FOLDER,
       plugins: [entryPointPlugin, nodeModulesPlugin, importMetaPlugin, wasmPlugin, yamlDesignPlugin, encodingPlugin],
     });
+    const errors = built.warnings.filter(isMissingFunction);
+    if (errors.length > 0) throw Object.assign(new Error('a missing function'), { errors });
     const paths = Object.keys(built.metafile.inputs);
     const bundle = withCommonJsVariables(built.outputFiles[0]?.text ?? '', new Set(paths));
     return { bundle, inputs: paths.map((path) => resolve(dirname(file), path)) };
@@ -308,7 +312,8 @@ async function bundleOf(
   }
 }
 
-async function importCode(code: string, path: string, data: DataFiles, isScenario = true): Promise<unknown> {
+/** With `dropped`, the code is a scenario, and its top level sees the simulated host. */
+async function importCode(code: string, path: string, data: DataFiles, dropped?: ActorWarning[]): Promise<unknown> {
   if (hasPrograms(code)) await ensureNodeFlags();
   const folder = mkdtempSync(join(tmpdir(), 'orrery-'));
   try {
@@ -317,8 +322,8 @@ async function importCode(code: string, path: string, data: DataFiles, isScenari
       writeFileSync(module, inFolder(withRunningEngine(served, folder), dirname(resolve(path))));
       process.setSourceMapsEnabled(true);
       const evaluate = (): Promise<unknown> => withoutExit(() => import(pathToFileURL(module).href));
-      const isSimulated = isScenario && !hasPrograms(code);
-      const loaded = (await (isSimulated ? withSimulatedHost(evaluate) : evaluate())) as { default?: unknown };
+      const isSimulated = dropped !== undefined && !hasPrograms(code);
+      const loaded = (await (isSimulated ? withSimulatedHost(evaluate, dropped) : evaluate())) as { default?: unknown };
       return loaded.default;
     };
     return await loading(path, () => data.serve(code, load));

@@ -3,7 +3,7 @@
  * others, because many do so for a feature that the scenario does not use, but it cannot call them during a run.
  */
 import { builtinModules, createRequire, isBuiltin } from 'node:module';
-import type { Plugin } from 'esbuild';
+import type { Message, Plugin } from 'esbuild';
 import { isInPackages } from '../../programs/os/base/host-paths.ts';
 import { activeHost } from '../../sim/world/host-calls.ts';
 import { declareFiles, FILES } from './placeholders.ts';
@@ -26,7 +26,7 @@ const DATA_MODULES: Readonly<Record<string, string>> = {
   fs: `${READER}
 export const { readFileSync, readdirSync, existsSync } = files;
 export const promises = ${PROMISES};
-export default { readFileSync, readdirSync, existsSync, promises };`,
+export default { ...files.builtIn('fs'), promises };`,
   'fs/promises': `${READER}
 export const { readFile, readdir } = ${PROMISES};
 export default { readFile, readdir };`,
@@ -62,6 +62,10 @@ export const nodeModulesPlugin: Plugin = {
     }));
   },
 };
+
+/** esbuild only warns if a file uses a function that its namespace import of `node:fs` lacks. */
+export const isMissingFunction = ({ id, text }: Message): boolean =>
+  id === 'import-is-undefined' && text.includes('"data-files:');
 
 /** Adds the remedy to an error of esbuild about a module that a scenario cannot use. */
 export function withModuleAdvice(message: string): string {

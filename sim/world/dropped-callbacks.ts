@@ -28,6 +28,7 @@ interface Resource {
   readonly _repeat?: number | null;
   /** Set on a job of `node:crypto` if it is asynchronous. */
   readonly ondone?: unknown;
+  hasRef?(): boolean;
   [Symbol.dispose]?(): void;
 }
 
@@ -46,6 +47,9 @@ const RESOURCES: Readonly<Record<string, CallbackKind>> = {
   WORKER: 'I/O',
 };
 
+/** `process.stdout.write` defers its own clean-up, and Node defers the printing of a warning. */
+const OWN_WORK = /node:internal\/(streams\/writable|process\/warning)/;
+
 /** The number of calls of each kind whose source is looked up. */
 const TRACED_CALLS = 4;
 
@@ -54,6 +58,9 @@ const UNREAD = `a promise settles, but nothing can wait for it, so its result or
 const NO_NODE = 'start it in init or in a handler';
 const REAL_TIMER =
   'call the global function itself, and neither a stub nor a reference that was saved before the run. The command line and assertHolds allow saved references';
+
+const problemOf = (kind: CallbackKind): string =>
+  kind === 'I/O' ? 'real I/O cannot finish during a run' : `the callback of ${kind} did not run`;
 
 interface Request {
   readonly kind: CallbackKind;
@@ -87,12 +94,12 @@ export class DroppedCallbacks {
     const known = this.certain.get(kind) ?? [];
     if (known.length >= TRACED_CALLS || !this.isSystemCode) return;
     const site = this.host.site();
-    // `process.stdout.write` defers its own clean-up.
-    if (site.stack?.includes('node:internal/streams/writable') === true) return;
+    if (OWN_WORK.test(site.stack ?? '')) return;
     this.certain.set(kind, [...known, { kind, site, advice: advice ?? this.adviceFor(kind), isDue: () => true }]);
   }
 
   private adviceFor(kind: CallbackKind): string {
+    if (kind === 'I/O') return 'use ctx.send or ctx.disk, or run that code as a program with machines()';
     if (!kind.startsWith('set')) return REWRITE;
     return this.host.world.running ? REAL_TIMER : NO_NODE;
   }
@@ -122,9 +129,22 @@ export class DroppedCallbacks {
         type === 'Timeout' ? timeout : 'setImmediate()',
         (end) => due <= end && !resource._destroyed,
       );
+    } else if (type === 'MESSAGEPORT' && this.isSystemCode) {
+      // A port has a reference while it has a listener. Those of `structuredClone` have none.
+      this.watch(resource, 'I/O', () => resource.hasRef?.() === true);
     } else if (type.endsWith('REQUEST') && type !== 'RANDOMBYTESREQUEST' && this.isSystemCode) {
       this.watch(resource, 'I/O', () => resource.ondone !== undefined);
     }
+  }
+
+  /** Notes one of the host's timers that is set before the nodes boot, and returns it. */
+  noteEarlyTimer(kind: CallbackKind, timer: unknown): unknown {
+    // In `build`, Node has reported it already. A module's timer without a reference is housekeeping, which need not run.
+    if (isObject(timer) && !this.possible.has(timer)) {
+      const resource: Resource = timer;
+      this.watch(timer, kind, () => resource._destroyed === false && resource.hasRef?.() === true);
+    }
+    return timer;
   }
 
   /** Notes a timer that a check has set after the last event. */
@@ -161,7 +181,7 @@ export class DroppedCallbacks {
     return requests
       .filter(({ isDue }) => isDue(this.host.world.now))
       .map(({ kind, site, advice }) =>
-        actorWarning('host-async', kind, sourceLine(site), `the callback of ${kind} did not run: ${advice}`),
+        actorWarning('host-async', kind, sourceLine(site), `${problemOf(kind)}: ${advice}`),
       );
   }
 }

@@ -20,7 +20,7 @@ export class Guards {
   listsState = false;
   /** The number of each role's first waits and reads of the state that get a stack trace. Set it before adding nodes. */
   traces = 0;
-  /** The mistakes that the command line has found in the scenario's source. */
+  /** The mistakes that the command line has found in the scenario's source, or while loading it. */
   inSource: readonly ActorWarning[] = [];
   readonly copier: PayloadCopier;
   readonly sharedState = new SharedState();
@@ -74,7 +74,10 @@ export class Guards {
 
   /** Returns the warning about a callback that did not run and is not known to be harmless. Call it only after the run. */
   droppedCallback(): ActorWarning | undefined {
-    const dropped = mergeActorWarnings(this.host?.dropped.drops() ?? []);
+    const dropped = mergeActorWarnings([
+      ...(this.host?.dropped.drops() ?? []),
+      ...this.inSource.filter(({ code }) => code === 'host-async'),
+    ]);
     return dropped.find(({ subject }) => !this.harmless.has(subject));
   }
 
@@ -89,8 +92,9 @@ export class Guards {
   /** Call it only after the run. */
   warnings(): readonly ActorWarning[] {
     return mergeActorWarnings([
-      ...this.inSource,
-      ...(this.host?.warnings() ?? []).filter(({ subject }) => this.harmless.get(subject) !== 'declared'),
+      ...[...this.inSource, ...(this.host?.warnings() ?? [])].filter(
+        ({ subject }) => this.harmless.get(subject) !== 'declared',
+      ),
       ...this.sharedState.warnings(),
       ...[...this.byRole.values()].flatMap((guard) => guard.warnings()),
     ]);

@@ -13,12 +13,15 @@ import { LOCAL_FUNCTIONS } from './host-locale.ts';
 import { holderOf, Patch, type Properties } from './host-patch.ts';
 import { RANDOMNESS } from './host-random.ts';
 import { GLOBAL_TIMERS, OTHER_CALLBACKS } from './host-timers.ts';
-import type { SimulatedHost } from './simulated-host.ts';
+import type { AsyncResourceClass, SimulatedHost } from './simulated-host.ts';
 
 interface NodeModules {
   'node:module': { syncBuiltinESMExports(): void };
   'node:v8': { readonly promiseHooks: { createHook(hooks: object): () => void } };
-  'node:async_hooks': { createHook(hooks: object): { enable(): void; disable(): void } };
+  'node:async_hooks': {
+    readonly AsyncResource: AsyncResourceClass;
+    createHook(hooks: object): { enable(): void; disable(): void };
+  };
 }
 
 type Globals = Record<string, object | undefined> & { process?: { getBuiltinModule?(name: string): unknown } };
@@ -233,6 +236,7 @@ export function interceptHost(host: SimulatedHost): () => void {
   if (isFake(FakeDate)) host.fakeEpochMs = outer?.fakeEpochMs ?? new FakeDate().getTime();
   const restore = replaceFunctions(host.isBesidePrograms ? GLOBAL_TIMERS : undefined);
   const stopWatching = outer === undefined && !host.isBesidePrograms ? watchCallbacks() : undefined;
+  if (!host.isBesidePrograms) host.AsyncResource = nodeModule('node:async_hooks')?.AsyncResource;
   active = host;
   return () => {
     active = outer;

@@ -1,4 +1,5 @@
 /** The host's clocks, which show virtual time during a run. */
+import { hasFullHost } from '../base/behaviour.ts';
 import { withUtcMark } from '../base/local-time.ts';
 import { callingStub, type HostFunction, type Owner, type Replacement, type Substitute } from './host-functions.ts';
 import type { SimulatedHost } from './simulated-host.ts';
@@ -22,6 +23,13 @@ const hrtime: Substitute = (host, args, original) => {
   const whole = Math.floor(monotonic / 1e6) - seconds;
   return rest < 0 ? [whole - 1, rest + 1e9] : [whole, rest];
 };
+
+/**
+ * In Node the result is never 0, which libraries such as lru-cache take for a missing time. The smallest positive number
+ * leaves every difference exact.
+ */
+const performanceNow: Substitute = (host) =>
+  host.monotonic / 1_000 || (hasFullHost(host.world.behaviour) ? Number.MIN_VALUE : 0);
 
 const inUtc = (text: string): string => withUtcMark(text) ?? text;
 
@@ -83,7 +91,7 @@ export const CLOCKS: readonly Owner[] = [
   {
     path: ['performance'],
     replacements: {
-      now: clock('performance.now', (host) => host.monotonic / 1_000),
+      now: clock('performance.now', performanceNow),
       timeOrigin: { isGetter: true, call: (host) => host.timeOrigin },
       mark: { call: mark },
       measure: unsimulated('performance.measure'),

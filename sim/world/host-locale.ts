@@ -64,21 +64,36 @@ const DATE_METHODS: Owner['replacements'] = {
   toLocaleTimeString: adjusting(forDates),
 };
 
+const OTHER_CLASSES = [
+  'Collator',
+  'DisplayNames',
+  'DurationFormat',
+  'ListFormat',
+  'NumberFormat',
+  'PluralRules',
+  'RelativeTimeFormat',
+  'Segmenter',
+];
+
 export const LOCAL_FUNCTIONS: readonly Owner[] = [
   { path: ['Date', 'prototype'], isNative: true, replacements: DATE_METHODS },
   { path: ['Number', 'prototype'], isNative: true, replacements: { toLocaleString: adjusting(forOthers) } },
+  { path: ['BigInt', 'prototype'], isNative: true, replacements: { toLocaleString: adjusting(forOthers) } },
   {
     path: ['String', 'prototype'],
     isNative: true,
-    replacements: { localeCompare: adjusting(([other, ...rest]) => [other, ...forOthers(rest)]) },
+    replacements: {
+      localeCompare: adjusting(([other, ...rest]) => [other, ...forOthers(rest)]),
+      toLocaleLowerCase: adjusting(forOthers),
+      toLocaleUpperCase: adjusting(forOthers),
+    },
   },
   {
     path: ['Intl'],
     isNative: true,
     replacements: {
       DateTimeFormat: constructing(forDates),
-      NumberFormat: constructing(forOthers),
-      Collator: constructing(forOthers),
+      ...Object.fromEntries(OTHER_CLASSES.map((name) => [name, constructing(forOthers)])),
     },
   },
 ];

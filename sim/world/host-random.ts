@@ -55,6 +55,15 @@ const fraction: Substitute = (host) =>
 
 const fill: Substitute = (host, args, original, self) => filled(host, Reflect.apply(original, self, args));
 
+/** A function that takes its randomness from OpenSSL. */
+const unseeded = (name: string): Replacement => ({
+  call(host, args, original, self) {
+    const text = `crypto.${name} does not follow the seed, so the run may not repeat: use a fixed value, or crypto.randomBytes`;
+    host.warn('host-random', `crypto.${name}`, text);
+    return Reflect.apply(original, self, args);
+  },
+});
+
 export const RANDOMNESS: readonly Owner[] = [
   { path: ['Math'], isNative: true, replacements: { random: seeded('Math.random', fraction) } },
   { path: ['crypto'], replacements: { getRandomValues: seeded('crypto.getRandomValues', fill), randomUUID } },
@@ -62,6 +71,9 @@ export const RANDOMNESS: readonly Owner[] = [
     path: ['node:crypto'],
     replacements: {
       randomUUID,
+      generateKeySync: unseeded('generateKeySync'),
+      generateKeyPairSync: unseeded('generateKeyPairSync'),
+      generatePrimeSync: unseeded('generatePrimeSync'),
       randomBytes: unlessAsync('randomBytes', fill),
       randomFill: unlessAsync('randomFill', fill),
       randomInt: unlessAsync('randomInt', randomInt),

@@ -125,7 +125,7 @@ export class HostTimer {
   }
 
   hasRef(): boolean {
-    return this.#hasRef;
+    return this.#hasRef && (this.#kind !== 'setImmediate' || this.#wait?.waiting === true);
   }
 
   /** Makes Node's own `clearImmediate` ignore the handle after the run. */

@@ -1,5 +1,6 @@
 /** The host's functions that take a callback. A node's timers run in the simulation, and other callbacks are noted. */
 import { hasFullHost } from '../base/behaviour.ts';
+import { isObject } from '../base/objects.ts';
 import { standIns } from '../base/stand-ins.ts';
 import { ms, type Micros } from '../base/time.ts';
 import type { HostFunction, Owner, Replacement, Substitute } from './host-functions.ts';
@@ -28,8 +29,10 @@ function startTimer(host: SimulatedHost, kind: TimerKind, [callback, ...rest]: u
     throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
   }
   const delay = kind === 'setImmediate' ? IMMEDIATE : delayOf(rest.shift());
+  const context = host.AsyncResource && new host.AsyncResource(kind);
   const timer = new HostTimer(host, kind, delay, function () {
-    Reflect.apply(callback, this, rest);
+    if (context === undefined) Reflect.apply(callback, this, rest);
+    else context.runInAsyncScope(callback, this, ...rest);
   });
   if (hasFullHost(host.world.behaviour)) return timer;
   host.dropped.note(`${kind}()`, AS_BEFORE);
@@ -37,8 +40,8 @@ function startTimer(host: SimulatedHost, kind: TimerKind, [callback, ...rest]: u
 }
 
 /**
- * A stub gets the call. If it passes it on to the host, as a spy does, the node's timer takes the place of the host's. If it
- * keeps the callback, nothing in the run will call it.
+ * A stub gets the call. If it passes it on to a real or a fake timer, as a spy does, the node's timer takes that one's place.
+ * If it keeps the callback, nothing in the run will call it.
  */
 const throughStub =
   (kind: TimerKind): Substitute =>
@@ -46,21 +49,25 @@ const throughStub =
     const [callback, ...rest] = args;
     if (!isSimulated(host) || typeof callback !== 'function') return Reflect.apply(stub, self, args);
     let hasRun = false;
+    let isReplaced = false;
     const watched = function (this: unknown, ...own: unknown[]): unknown {
       hasRun = true;
-      return Reflect.apply(callback, this, own);
+      return isReplaced ? undefined : Reflect.apply(callback, this, own);
     };
     const handle: unknown = Reflect.apply(stub, self, [watched, ...rest]);
-    if (host.dropped.cancelHostTimer(handle)) return startTimer(host, kind, args);
-    if (!hasRun && !(handle instanceof HostTimer)) host.dropped.note(`${kind}()`);
+    if (hasRun || handle instanceof HostTimer) return handle;
+    isReplaced = host.dropped.cancelHostTimer(handle) || (isObject(handle) && 'hasRef' in handle);
+    if (isReplaced) return startTimer(host, kind, args);
+    host.dropped.note(`${kind}()`);
     return handle;
   };
 
 const setting = (kind: TimerKind): Replacement => ({
   call(host, args, original, self) {
     if (isSimulated(host)) return startTimer(host, kind, args);
+    if (!host.world.running) return host.dropped.noteEarlyTimer(`${kind}()`, Reflect.apply(original, self, args));
     // The command line allows no timer of the host. After the last event, one without a reference need not fire.
-    if (!host.world.running || !standIns.has(original)) return Reflect.apply(original, self, args);
+    if (!standIns.has(original)) return Reflect.apply(original, self, args);
     const timer = startTimer(host, kind, args);
     if (!host.world.guards.isObserving) host.dropped.noteLateTimer(`${kind}()`, timer);
     return timer.close();

@@ -33,6 +33,10 @@ interface Reader {
   busyUntil: Micros;
 }
 
+export type AsyncResourceClass = new (type: string) => {
+  runInAsyncScope(callback: unknown, ...args: unknown[]): unknown;
+};
+
 export class SimulatedHost {
   readonly world: World;
   readonly dropped = new DroppedCallbacks(this);
@@ -49,6 +53,8 @@ export class SimulatedHost {
   readonly isBesidePrograms: boolean;
   /** Set after the last event, while the checks finish. */
   hasEnded = false;
+  /** Node's class, with which a timer's callback keeps the store of an `AsyncLocalStorage`. */
+  AsyncResource: AsyncResourceClass | undefined = undefined;
   private running: Node | undefined = undefined;
   private readonly found = new Map<string, ActorWarning>();
   private readonly streams = new Map<Node | undefined, RandomStream>();

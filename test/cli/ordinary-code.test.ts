@@ -68,6 +68,27 @@ describe('the command line @slow', () => {
     expect(accepting(`${SEARCH} --jobs 1 --no-known`).status).toBe(3);
   });
 
+  test.each([
+    ['setTimeout(() => {}, 2_000);', 3],
+    ['setInterval(() => {}, 100).unref();', 0],
+    ['await new Promise((resolve) => setTimeout(resolve, 1));', 0],
+  ])('after %s at the top level, exits with %d', (top, status) => {
+    expect(project({ top, init: '{}', check: 'finalState' })('run own.mjs').status).toBe(status);
+  });
+
+  test('reports an unhandled rejection in a search as an error of the scenario', () => {
+    const orrery = project({ init: "{ timer: setTimeout(async () => { throw new Error('boom'); }, 5) }" });
+    expect(orrery(`${SEARCH} --jobs 1`)).toEqual({
+      status: 2,
+      output: expect.stringMatching(/rejection: Error: boom/),
+    });
+  });
+
+  test.each(['fs', '* as fs'])('names the remedy if a file writes with import %s', (clause) => {
+    const orrery = project({ top: `import ${clause} from 'node:fs';`, init: "{ done: fs.writeFileSync('x', '') }" });
+    expect(orrery('run own.mjs')).toEqual({ status: 2, output: expect.stringMatching(/writeFileSync.*machines\(\)/) });
+  });
+
   const HANDLE = 'let next = 0; class Handle { address = ++next; METHOD }';
 
   test.each([

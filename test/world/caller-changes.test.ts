@@ -148,6 +148,18 @@ describe('setTimeout', () => {
     expect(run(setting).status).toBe('undecided');
   });
 
+  test('with a spy on fake timers runs once, on the node’s clock', () => {
+    jest.useFakeTimers();
+    undos.push(() => jest.useRealTimers());
+    const fake = setTimeout;
+    const spy = jest.fn(fake);
+    assign(globalThis, 'setTimeout', spy);
+    const seen = [];
+    const result = run(scenarioOf({ start: () => setTimeout(() => seen.push(performance.now()), 150) }));
+    jest.advanceTimersByTime(1_000);
+    expect([seen, spy.mock.calls.length, result.status]).toEqual([[150], 1, 'held']);
+  });
+
   test('with fake timers runs on the node’s clock, from their date', () => {
     jest.useFakeTimers();
     jest.setSystemTime(1_000);

@@ -5,12 +5,15 @@ import { readFile } from 'node:fs';
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync, gzip, gzipSync } from 'node:zlib';
-import { expect, test } from '@jest/globals';
+import { afterAll, expect, test } from '@jest/globals';
 import { always, defineScenario, holds, profileNamed, run, sometimes } from '../../sim/index.ts';
 import { searchSchedules } from '../../sim/search/index.ts';
 
 const saved = { setTimeout, setImmediate, queueMicrotask };
 const nothing = () => {};
+
+let listening;
+afterAll(() => listening?.port1.close());
 
 const scenarioOf = (start, { build = nothing, holding = true, ...fields } = {}) =>
   defineScenario({
@@ -46,6 +49,7 @@ test.each([
   ['a saved queueMicrotask', 'queueMicrotask()', () => saved.queueMicrotask.call(undefined, nothing)],
   ['randomBytes', 'crypto.randomBytes()', () => randomBytes(1, nothing)],
   ['pbkdf2', 'I/O', () => pbkdf2('a', 'b', 1, 8, 'sha256', nothing)],
+  ['a message port', 'I/O', () => (listening = new MessageChannel()).port1.on('message', nothing)],
   ['readFile', 'I/O', () => readFile(new URL(import.meta.url), nothing)],
 ])('%s makes a pass undecided', (_, subject, start) => {
   const { status, verdicts, actorWarnings } = run(scenarioOf(start));
@@ -72,6 +76,8 @@ test.each([
   ['an event emitter', () => new EventEmitter().on('x', nothing).emit('x')],
   ['synchronous crypto', () => [pbkdf2Sync('a', 'b', 1, 8, 'sha256'), randomBytes(4)]],
   ['synchronous compression', () => gunzipSync(gzipSync('text'))],
+  ['structuredClone', () => structuredClone({})],
+  ['a warning of Node', () => process.emitWarning('a test of Orrery', { type: 'TestWarning' })],
   ['a write to stdout', () => process.stdout.write('')],
   ['a saved timer that is cleared', () => clearTimeout(saved.setTimeout.call(undefined, nothing, 5))],
   ['a saved timer after the end', () => saved.setTimeout.call(undefined, nothing, 5_000).unref()],

@@ -45,6 +45,19 @@ test('a check’s monotonic clock counts like that of the node whose state it ha
   expect(verdicts.map(({ message }) => message)).toEqual(['500', '1000']);
 });
 
+test('performance.now is positive at boot, and differences from then are exact', () => {
+  let began;
+  const start = (_, ctx) => void [(began = performance.now()), ctx.setTimer('tick', '10ms')];
+  const elapsed = [];
+  run(ticking(() => elapsed.push(performance.now() - began), { a: { start } }));
+  expect([began > 0, elapsed[0]]).toEqual([true, 10]);
+});
+
+test('a generated key gets a warning', () => {
+  const scenario = ticking(() => crypto.generateKeySync('hmac', { length: 64 }));
+  expect(run(scenario).actorWarnings).toMatchObject([{ code: 'host-random', subject: 'crypto.generateKeySync' }]);
+});
+
 test('Intl formats the node’s time if it gets no date', () => {
   const read = () => {
     const seconds = new Intl.DateTimeFormat('en', { year: 'numeric', fractionalSecondDigits: 3 });

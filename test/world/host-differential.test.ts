@@ -29,8 +29,9 @@ const DATE_SCRIPT = `
   import { defineScenario, holds, run } from 'orrery';
   const evaluate = () => JSON.parse(readFileSync(0, 'utf8')).map(([given, method, args]) => {
     const date = new Date(...given);
+    const days = new Intl.RelativeTimeFormat();
     const result = method === 'format' ? new Intl.DateTimeFormat(...args).format(+date || 0) : date[method](...args);
-    return [String(result), String(+date), String(Date.parse(given[0])), (+date).toLocaleString()].join('|');
+    return [String(result), String(+date), String(Date.parse(given[0])), (+date).toLocaleString(), 1234n.toLocaleString(), days.format(1, 'day')].join('|');
   });
   const print = () => void process.stdout.write(JSON.stringify(evaluate()));
   const build = ({ world }) => void world.node('a', { actor: { role: 'probe', init: () => ({}), start: print } });

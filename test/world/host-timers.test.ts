@@ -1,4 +1,5 @@
 /** `setTimeout`, `setInterval` and `setImmediate` in actors. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import * as timers from 'node:timers';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -91,6 +92,23 @@ test('a callback can use its context, and gets the clock of its node', () => {
     }, 100);
   const checks = (state) => [finalState('counted', (view) => state(view).count === 5_101)];
   expect(run(starting(start, { checks, clock: { offset: 5e6 } })).status).toBe('held');
+});
+
+test('a callback keeps the store of an AsyncLocalStorage', () => {
+  const storage = new AsyncLocalStorage();
+  const seen = [];
+  const later = (delay) => setTimeout(() => seen.push(storage.getStore()), delay);
+  run(starting(() => void [storage.run('a', later, 1), later(2), storage.run('b', later, 3)]));
+  storage.disable();
+  expect(seen).toEqual(['a', undefined, 'b']);
+});
+
+test('an immediate has a reference until it is cleared', () => {
+  const start = () => {
+    const immediate = setImmediate(() => {});
+    expect([immediate.hasRef(), clearImmediate(immediate), immediate.hasRef()]).toEqual([true, undefined, false]);
+  };
+  run(starting(start));
 });
 
 test('an exception in a callback ends the run', () => {

@@ -34,7 +34,7 @@ import { Exit } from '../../host/exit-codes.ts';
 import { listingState } from '../../../sim/run/digest-of.ts';
 import { divergentFieldOf } from '../../../sim/search/trials/determinism.ts';
 import { withHostWrappers } from '../../../sim/world/host-calls.ts';
-import { withHostGuard } from '../../host/host-guard.ts';
+import { rejectUnhandled, withHostGuard } from '../../host/host-guard.ts';
 import { postNote, serve, watched } from '../../host/run-activity.ts';
 import { loadWorkerScenario } from '../../load/worker-scenario.ts';
 import { recordAgain } from '../../run/recordings.ts';
@@ -123,9 +123,8 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
       return await inOwnTurn(() => withInputs(() => withHostGuard(() => answer(loaded, task))));
     }
     const work = (): ReturnType<typeof answer> => answer(loaded, task);
-    return await inOwnTurn(() =>
-      withHostGuard(runsPrograms(setting.source ?? {}) ? work : () => withHostWrappers(work)),
-    );
+    if (runsPrograms(setting.source ?? {})) return await inOwnTurn(() => withHostGuard(work));
+    return await inOwnTurn(() => rejectUnhandled(() => withHostGuard(() => withHostWrappers(work))));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)
       return { refused: textOf(error) };

@@ -158,7 +158,8 @@ const holds = (verdicts: readonly Verdict[], name: string): boolean =>
 const isInDoubt = ({ status, reason, unjudged }: Verdict): boolean =>
   status === 'violated' || (reason === 'fault-never-heals' && unjudged !== true);
 
-const ADVICE = 'list its kind in nemesis.limits.mustHeal if the system need not survive that';
+const ADVICE =
+  'the other nodes do not satisfy the check either, so they may depend on one that is cut off. If they may, list the fault’s kind in nemesis.limits.mustHeal';
 
 function review(verdicts: readonly Verdict[], run: FinishedRun, nodes: readonly NemesisNode[]): readonly Verdict[] {
   if (!run.faults.some(({ stays }) => stays === true)) return verdicts;
