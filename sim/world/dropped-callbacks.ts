@@ -29,6 +29,7 @@ interface Resource {
   /** Set on a job of `node:crypto` if it is asynchronous. */
   readonly ondone?: unknown;
   hasRef?(): boolean;
+  /** @internal A user's compiler may not know this symbol. */
   [Symbol.dispose]?(): void;
 }
 

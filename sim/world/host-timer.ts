@@ -101,6 +101,7 @@ export class HostTimer {
     return this;
   }
 
+  /** @internal A user's compiler may not know this symbol. */
   [Symbol.dispose](): void {
     this.close();
   }
