@@ -66,7 +66,7 @@ export default [
   scenario('ticking', { build: () => ({ timer: setInterval(() => {}, 1000) }) }),
   scenario('leaving', { build: () => process.exit(0) }),
   scenario('losing', { build: () => void (async () => { throw new Error('lost'); })() }),
-  scenario('sound', {}),
+  scenario('sound', { harmlessCallbacks: ['setInterval()'] }),
 ];
 `;
 
