@@ -1,5 +1,6 @@
 /** The rows of the benchmark, in the order of the table. */
 import type { Row } from './base/row.ts';
+import { asyncRows } from './workloads/async-nodes.ts';
 import { boots } from './workloads/boot.ts';
 import { commands } from './workloads/commands.ts';
 import { designGrowth } from './workloads/design-growth.ts';
@@ -46,6 +47,7 @@ export const ROWS: readonly Row[] = [
   ...schedules,
   searches,
   ...commands,
+  ...asyncRows,
   programs,
   postgres,
   races,

@@ -63,7 +63,7 @@ export { envFile, type EnvFile } from '../programs/secrets/env-file.ts';
 export { runFile, type RunFileOptions } from '../programs/run-file.ts';
 export { assertHolds, type AssertHoldsOptions } from './assert-holds.ts';
 export { NODE_FLAGS } from '../programs/node/realm/internals.ts';
-export { inOwnTurn } from '../programs/node/realm/own-turn.ts';
+export { inOwnTurn } from '../sim/index.ts';
 export { finalState } from '../sim/check/final-state.ts';
 export type { Service } from '../programs/hosting/service.ts';
 export {

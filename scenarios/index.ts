@@ -289,7 +289,7 @@ export const scenarioGroups: readonly (readonly Scenario[])[] = [
 
 const byName = (a: Scenario, b: Scenario): number => (a.name < b.name ? -1 : 1);
 
-/** All bundled scenarios, sorted by name. */
+/** The bundled scenarios, sorted by name. Those with async nodes are left out, because they need `inOwnTurn`. */
 export const bundledScenarios: readonly Scenario[] = scenarioGroups.flat().sort(byName);
 
 /** @deprecated Use `scenarioGroups`. Here, a scenario that has been renamed has its old name. */

@@ -28,6 +28,8 @@ const shared = {
   target: ['es2022', 'chrome123', 'firefox120', 'safari17.5'],
   legalComments: 'none',
   logLevel: 'warning',
+  // Only async nodes use it, and no page includes them.
+  logOverride: { 'empty-import-meta': 'silent' },
   metafile: true,
 };
 

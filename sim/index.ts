@@ -90,6 +90,11 @@ export type { Lifecycle, NodeOptions } from './world/node.ts';
 export type { LinkOptions, NetworkOptions } from './world/topology.ts';
 export type { PrintedLine, PrintedLines } from './world/output.ts';
 
+// Async nodes
+export { asyncNodes, type AsyncNodeOptions, type NodeFile } from './async/async-nodes.ts';
+export type { AsyncHandlers, AsyncNode, Connection, KeyRange, NodeStorage } from './async/node-api.ts';
+export { inOwnTurn } from './async/own-turn.ts';
+
 // History, trace, metrics
 export type { Operation, Outcome } from './history/operation.ts';
 export { latencyStart } from './metrics/latency-start.ts';

@@ -41,10 +41,13 @@ function violationSteps(result: RunResult, verdicts: readonly Verdict[]): string
   // A property test builds this message for every attempt at shrinking, so bisection would be too slow.
   const explained = scenario === undefined ? led : withSteps(led, scenario, result, { bisects: false });
   const hasEvents = (explained.trace ?? explained.steps) !== undefined;
-  return ['', 'Steps:', ...stepLines(stepRows(explained)), ...(hasEvents ? [] : [RECORD_ADVICE])];
+  const advice = result.nodes.some(({ isAsync }) => isAsync) ? TURN_ADVICE : RECORD_ADVICE;
+  return ['', 'Steps:', ...stepLines(stepRows(explained)), ...(hasEvents ? [] : [advice])];
 }
 
 const RECORD_ADVICE = 'For the events between these steps, run with { record: true }, or use the replay command.';
+const TURN_ADVICE =
+  'For the events between these steps, call the matcher inside inOwnTurn too, or use the replay command.';
 const REPORT_ADVICE = 'For an HTML report, add --reporter list --reporter html to the replay command.';
 const FILE_ADVICE = "the replay command needs its file: give the matcher the option { scenario: 'path/to/file.ts' }.";
 

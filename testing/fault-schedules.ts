@@ -1,14 +1,17 @@
 /** Fault schedules for property-based testing with fast-check. The scenario's nemesis generates them. */
 import fc from 'fast-check';
+import { isInOwnTurn } from '../sim/async/host-process.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import { oneOf } from '../sim/base/one-of.ts';
 import type { NemesisProfile } from '../sim/faults/nemesis/profile.ts';
 import { profileNamed } from '../sim/faults/nemesis/profiles.ts';
 import { knownTargets } from '../sim/faults/core/targets.ts';
 import { parseSchedule, scheduleJson, type FaultSchedule } from '../sim/faults/core/schedule.ts';
+import { watchLastingState } from '../sim/run/lasting-state.ts';
 import type { Scenario } from '../sim/run/scenario.ts';
 import { nemesisOf, type NemesisOf } from '../sim/run/topology-of.ts';
 import { reactiveTurns } from '../sim/search/strategies/mixed-search.ts';
+import { checkLastingState } from '../sim/search/trials/trial.ts';
 import { aimedSchedule, type AimedSchedule } from './aimed-schedule.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { fewerFaults, milder } from './shrink-schedule.ts';
@@ -34,7 +37,8 @@ export interface FaultSchedulesOptions {
   readonly params?: Readonly<Record<string, unknown>>;
   /**
    * How schedules are generated: `random` puts faults at random times, `reactive` aims them at rare steps of nodes,
-   * `storm` injects them for the whole run, and `alternate` mixes the three. Faults on programs are always at random times.
+   * `storm` injects them for the whole run, and `alternate` mixes the three. Faults on programs are always at random times. So are
+   * those on async nodes, unless `inOwnTurn` wraps the whole `fc.assert`.
    * @defaultValue `'alternate'`
    */
   readonly strategy?: (typeof STRATEGIES)[number];
@@ -71,6 +75,7 @@ export function settingOf(scenario: Scenario, options: FaultSchedulesOptions): S
   const { profile, params = {}, strategy = 'alternate' } = options;
   expectManyRuns(scenario.name);
   const nemesis = nemesisOf(scenario, params);
+  watchLastingState(scenario);
   const profiles =
     profile === undefined ? nemesis.profiles : [typeof profile === 'string' ? profileNamed(profile) : profile];
   if (profiles.length === 0) {
@@ -89,6 +94,14 @@ export function settingOf(scenario: Scenario, options: FaultSchedulesOptions): S
   return { nemesis, params, profiles, sources: strategy === 'alternate' ? all : [strategy] };
 }
 
+/** A pilot run of async nodes needs its own turn of the event loop, which an asynchronous property does not give it. */
+export function canAim(scenario: Scenario, { nemesis, params }: Pick<Setting, 'nemesis' | 'params'>): boolean {
+  if (nemesis.hasAsyncNodes !== true) return true;
+  if (!isInOwnTurn()) return false;
+  checkLastingState(scenario, { seed: scenario.seed, params });
+  return true;
+}
+
 /** `stormy` is the form of the scenario for which storms are generated. Without it, their turns get random faults. */
 export function schedulesOf(
   scenario: Scenario,
@@ -97,7 +110,8 @@ export function schedulesOf(
 ): Arbitrary<FaultSchedule> {
   const turns = reactiveTurns(profiles);
   return new FaultSchedules(nemesis, (random) => {
-    const source = sources[sources.length === 1 ? 0 : random.nextInt(0, sources.length - 1)];
+    const turn = sources[sources.length === 1 ? 0 : random.nextInt(0, sources.length - 1)];
+    const source = canAim(scenario, { nemesis, params }) || sources.length === 1 ? turn : 'random';
     const choices = source === 'random' ? profiles : turns;
     const profile = choices[random.nextInt(0, choices.length - 1)] as NemesisProfile;
     const k = random.nextInt(0, 2 ** 31 - 1);

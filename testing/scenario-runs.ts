@@ -5,7 +5,7 @@ import { reactiveTurns } from '../sim/search/strategies/mixed-search.ts';
 import type { RunOptions } from '../sim/run/run.ts';
 import type { Scenario } from '../sim/run/scenario.ts';
 import type { Arbitrary } from './arbitrary.ts';
-import { FaultSchedules, schedulesOf, settingOf, type FaultSchedulesOptions } from './fault-schedules.ts';
+import { canAim, FaultSchedules, schedulesOf, settingOf, type FaultSchedulesOptions } from './fault-schedules.ts';
 import { scenarioParams } from './scenario-params.ts';
 import { seeds } from './seeds.ts';
 import { stormSchedule } from './storm-schedule.ts';
@@ -25,6 +25,7 @@ export const scenarioRuns = (scenario: Scenario, options: FaultSchedulesOptions 
     if (!isOnly && !(sources.includes('storm') && hasStormChecks(nemesis.requirements()))) return others;
     const turns = reactiveTurns(profiles);
     const storms = fc.nat().chain((k): Arbitrary<RunOptions> => {
+      if (!isOnly && !canAim(scenario, setting)) return others;
       const profile = turns[k % turns.length] as NemesisProfile;
       const storm = stormSchedule(scenario, { seed: scenario.name, profile, params }, k);
       if (storm === undefined) return others;

@@ -30,6 +30,11 @@ export const initOptions = <T>(command: Argv<T>) =>
       describe:
         'Write a scenario and a test in TypeScript instead of a YAML design (in JavaScript if the test runner needs it)',
     })
+    .option('async', {
+      type: 'boolean',
+      default: false,
+      describe: 'Write the scenario for an async class instead of an actor. Implies --typescript',
+    })
     .option('ci', {
       choices: CI_SYSTEMS,
       default: 'github' as const satisfies (typeof CI_SYSTEMS)[number],

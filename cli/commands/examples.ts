@@ -5,6 +5,7 @@ export type Example = [command: string, description: string];
 export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   init: [
     ['orrery init shop', 'Create a project with a YAML design'],
+    ['orrery init --async', 'Add a scenario and a test for an async class'],
     ['orrery init --test vitest', 'Add a TypeScript scenario and a Vitest test'],
     ['orrery init --from compose.yaml', 'Write a scenario that runs the services of a Compose file'],
   ],

@@ -13,7 +13,7 @@ import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../host/files.ts';
 import { designPlan, nextCommands, scenarioPlan, type CodePlan, type Plan } from '../project/init-plan.ts';
 import { STARTER_DESIGN } from '../project/templates/design.ts';
-import { starterScenario } from '../project/templates/scenario.ts';
+import { starterNode, starterScenario } from '../project/templates/scenario.ts';
 import { githubWorkflow, gitlabWorkflow } from '../project/templates/ci-workflows.ts';
 import { compilerText, EDITOR, IGNORED, jestConfigText, packageText } from '../project/templates/settings.ts';
 import { testText } from '../project/templates/test.ts';
@@ -22,10 +22,11 @@ import type { initOptions } from '../args/init-options.ts';
 
 type InitArguments = Omit<ArgumentsOf<typeof initOptions>, 'from'>;
 
-export function initProject({ folder, ci, typescript, test }: InitArguments, terminal: Terminal): ExitCode {
+export function initProject({ folder, ci, typescript, async, test }: InitArguments, terminal: Terminal): ExitCode {
   if (folder === '') throw new ConfigError('folder', folder, 'a folder, such as designs');
   checkWritable(folder, 'folder');
-  const plan = typescript || test !== undefined ? scenarioPlan(resolve(folder), test) : designPlan(resolve(folder));
+  const isCode = typescript || async || test !== undefined;
+  const plan = isCode ? scenarioPlan(resolve(folder), test, async) : designPlan(resolve(folder));
   const file = plan.code === undefined ? composeFileIn(plan.folder) : undefined;
   const found = file === undefined ? undefined : composeStarter(file, plan);
   if (typeof found === 'string') terminal.out(`The Compose file cannot run, so this is a design project. ${found}\n`);
@@ -45,6 +46,8 @@ export function initProject({ folder, ci, typescript, test }: InitArguments, ter
   if (ci !== 'none' && root !== place)
     terminal.out(`The CI workflow only runs from the repository root. Move it to ${quoted(relative('.', root))}`);
   terminal.out((compose?.lines ?? ['', 'Next:', ...nextCommands(plan).map((command) => `  ${command}`)]).join('\n'));
+  if (!async && compose === undefined)
+    terminal.out('\nTo test async classes of your own, start from: orrery init --async');
   return ExitCode.asExpected;
 }
 
@@ -71,11 +74,13 @@ function filesOf(plan: Plan, ci: InitArguments['ci'], compose?: ComposeStarter):
 
 /** Returns the starter scenario, its test and the files that they need. */
 function codeFiles({ folder, design }: Plan, code: CodePlan): readonly File[] {
-  const { typed, runner, test, jest, hasCompiler } = code;
+  const { typed, runner, test, jest, hasCompiler, isAsync } = code;
+  const nodeFile = isAsync ? design.replace('.orrery.', '.shop.') : undefined;
   const files: File[] = [
-    [join(folder, design), starterScenario(typed)],
-    [join(folder, test), testText(runner, design, jest)],
+    [join(folder, design), starterScenario(typed, nodeFile)],
+    [join(folder, test), testText(runner, design, jest, isAsync)],
   ];
+  if (nodeFile !== undefined) files.unshift([join(folder, nodeFile), starterNode(typed)]);
   if (jest?.preset !== undefined) files.push([join(folder, 'jest.config.json'), jestConfigText(jest.preset)]);
   if (typed && !hasCompiler) files.push([join(folder, 'tsconfig.json'), compilerText(runner)]);
   return files;

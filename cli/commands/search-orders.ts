@@ -6,7 +6,7 @@ import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import type { Reporter } from '../run/reporters.ts';
 import { printFormats } from '../search/output/report-search.ts';
 import { readParams, type OrderFinding } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
+import { inOwnTurn } from '../../sim/async/own-turn.ts';
 import type { OrderEntry } from '../../reports/index.ts';
 import { changedParams } from '../load/command-text.ts';
 import { printSearchCaveats } from '../experiment/scenario-warnings.ts';

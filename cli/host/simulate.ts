@@ -1,4 +1,4 @@
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
+import { inOwnTurn } from '../../sim/async/own-turn.ts';
 import { rejectUnhandled, withHostGuard } from './host-guard.ts';
 
 /** Executes work that runs a user's scenario, whose code must neither end the process nor outlive the run. */

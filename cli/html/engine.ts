@@ -36,6 +36,9 @@ export default { ...[variants].flat().find(({ name }) => name === ${current}), n
   };
 }
 
+/** A script has this name only if it uses async nodes. A browser cannot run promise jobs on demand, as they require. */
+const ASYNC_RUNTIME = '_tickCallback';
+
 const keyOf = (one: LoadedScenario): string => one.bundle ?? JSON.stringify(moduleOf(one));
 
 /** Returns the scenario with the script for its reports. */
@@ -68,6 +71,6 @@ export async function withPageEngines(loaded: readonly LoadedScenario[]): Promis
   ]);
   return loaded.map((one) => {
     const part = parts.get(keyOf(one));
-    return part === undefined ? one : { ...one, pageScript: part };
+    return part === undefined || part.includes(ASYNC_RUNTIME) ? one : { ...one, pageScript: part };
   });
 }

@@ -63,6 +63,9 @@ const FOLDER = 'orrery-folder:';
 /** Returns whether a scenario's bundle imports orrery/programs. */
 export const hasPrograms = (bundle: string): boolean => bundle.includes(PROGRAMS.url);
 
+/** Returns whether a scenario's bundle may have async nodes with files of their own. */
+export const mayHaveNodeFiles = (bundle: string): boolean => bundle.includes('asyncNodes');
+
 /** Makes a bundle loadable by replacing the placeholder with `folder`. */
 export const inFolder = (bundle: string, folder: string): string =>
   bundle.replaceAll(`"${FOLDER}`, JSON.stringify(folder + sep).slice(0, -1));

@@ -14,6 +14,7 @@ import { inspect } from 'node:util';
 import { currentName, SCENARIO_FILES, underOldName } from '../../compat/scenario-names.ts';
 import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
+import { watchLastingState } from '../../sim/run/lasting-state.ts';
 import type { ActorWarning } from '../../sim/world/actor-warning.ts';
 import type { ScenarioPlan } from '../../compose/base/model.ts';
 import { isComposeFile } from '../compose/files.ts';
@@ -71,7 +72,7 @@ export function parseFileArgument(word: string): { readonly path: string; readon
  * takes to run.
  */
 const bundledScenarios = async (): Promise<readonly Scenario[]> =>
-  (await import('../../scenarios/index.ts')).bundledScenarios;
+  (await import('./bundled-scenarios.ts')).allScenarios;
 
 /** The scenarios whose names take precedence over the bundled ones. */
 export interface ProjectScenarios {
@@ -231,6 +232,7 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
   const scenarios = list.map((one) =>
     accepting(withWarnings(data.recordedIn(checkScenario(one, path), bundle), warnings), bundle),
   );
+  scenarios.forEach(watchLastingState);
   const several = list.length > 1 && { namesInFile: scenarios.map(({ name }) => name) };
   return scenarios.map((scenario) => ({ scenario, file, given: path, code, bundle, inputs: data.paths, ...several }));
 }

@@ -5,18 +5,10 @@
 import { builtinModules, createRequire, isBuiltin } from 'node:module';
 import type { Message, Plugin } from 'esbuild';
 import { isInPackages } from '../../programs/os/base/host-paths.ts';
-import { activeHost } from '../../sim/world/host-calls.ts';
+import { AS_PROGRAM, hasIo, withoutIo } from '../../sim/world/without-io.ts';
 import { declareFiles, FILES } from './placeholders.ts';
 
-const WITH_IO =
-  /^(_http_|_tls_)|^(child_process|cluster|dgram|dns|fs|http2?|https|inspector|net|repl|sqlite|test|tls|trace_events|wasi|worker_threads)(\/|$)/;
-/** The functions of those modules that only compute. */
-const COMPUTING = /^(isIP|validateHeader)/;
-
-const AS_PROGRAM = 'run code that needs it as a program with machines()';
-
 const idOf = (specifier: string): string => specifier.replace(/^node:/, '');
-const hasIo = (specifier: string): boolean => WITH_IO.test(idOf(specifier));
 
 const READER = declareFiles('files');
 const PROMISES = `{ readFile: async (...a) => files.readFileSync(...a), readdir: async (...a) => files.readdirSync(...a) }`;
@@ -76,40 +68,12 @@ export function withModuleAdvice(message: string): string {
   return `${message}: a scenario can use only Node's modules without I/O, and readFileSync, readdirSync and existsSync of fs; ${AS_PROGRAM}`;
 }
 
-/** Returns a function that works as usual while a package loads, and throws during a run. */
-function outsideRuns(name: string, original: () => unknown): unknown {
-  const reject = (): void => {
-    const host = activeHost();
-    if (host === undefined) return;
-    // A library may catch the error and carry on.
-    host.dropped.note('I/O');
-    throw new Error(
-      `${name}() is real I/O, which a simulation cannot do: pass the library a transport or store that uses ctx, or ${AS_PROGRAM}`,
-    );
-  };
-  return new Proxy(original, {
-    apply: (...call) => (reject(), Reflect.apply(...call)),
-    construct: (...call) => (reject(), Reflect.construct(...call)),
-  });
-}
-
-function withoutIo(id: string): object {
-  const module = process.getBuiltinModule(`node:${id}`) as Readonly<Record<string, unknown>>;
-  const members = Object.keys(module).map((key) => {
-    if (key === 'promises') return [key, withoutIo(`${id}/promises`)];
-    const member = module[key];
-    const isKept = typeof member !== 'function' || COMPUTING.test(key);
-    return [key, isKept ? member : outsideRuns(`${id}.${key}`, member as () => unknown)];
-  });
-  return Object.fromEntries(members);
-}
-
 /** Returns the functions with which a bundle's packages load modules. `readers` replace those of `node:fs`. */
 export function moduleLoaders(readers: object): object {
   const builtIn = (id: string): object => ({ ...withoutIo(id), ...(id === 'fs' && readers) });
   const requireIn = (file: string): unknown => {
     const own = createRequire(file);
-    return Object.assign((id: string) => (isBuiltin(id) && hasIo(id) ? builtIn(idOf(id)) : own(id)), own);
+    return Object.assign((id: string) => (isBuiltin(id) && hasIo(idOf(id)) ? builtIn(idOf(id)) : own(id)), own);
   };
   return { builtIn, requireIn };
 }

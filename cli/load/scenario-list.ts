@@ -1,6 +1,6 @@
 /** Describes scenarios as plain data, for `orrery list` and shell completion. */
 import { oldName } from '../../compat/scenario-names.ts';
-import { scenarioGroups } from '../../scenarios/index.ts';
+import { allGroups } from './bundled-scenarios.ts';
 import { durationText, hasOpenParams, type Param, type Scenario } from '../../sim/internal.ts';
 
 export interface ListedParam {
@@ -64,6 +64,6 @@ export const toListedScenario = ({
 
 /** Returns the bundled scenarios, with the variants of each design grouped together. */
 export const bundledList = (): readonly (readonly ListedScenario[])[] =>
-  scenarioGroups.map((variants) =>
+  allGroups.map((variants) =>
     variants.map(toListedScenario).map((one) => ({ ...one, aliases: [oldName(one.name) ?? []].flat() })),
   );

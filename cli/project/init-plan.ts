@@ -32,6 +32,8 @@ export interface CodePlan {
   readonly jest: JestSetup | undefined;
   /** Whether a `tsconfig.json` already applies to the folder. */
   readonly hasCompiler: boolean;
+  /** Whether the starter is an async class instead of an actor. */
+  readonly isAsync: boolean;
 }
 
 interface PackagePlan {
@@ -81,7 +83,7 @@ export function designPlan(folder: string): Plan {
 }
 
 /** Returns the plan for a scenario in code, with a test for the given runner or else the project's. */
-export function scenarioPlan(folder: string, asked?: Runner): Plan {
+export function scenarioPlan(folder: string, asked?: Runner, isAsync = false): Plan {
   const home = nearestWith(folder, 'package.json');
   const known: PackageJson = home === undefined ? { type: 'module' } : packageAt(home);
   const packages = Object.keys(dependenciesOf(known));
@@ -91,7 +93,7 @@ export function scenarioPlan(folder: string, asked?: Runner): Plan {
   const jest = runner === 'jest' ? jestSetup({ folders, settings: known.jest, packages, hasCompiler }) : undefined;
   const typed = jest?.typed ?? (runner === 'vitest' || NODE_READS_TYPES);
   const [design, test] = namesFor(runner, typed, known.type === 'module');
-  const code = { runner, typed, test, jest, hasCompiler };
+  const code = { runner, typed, test, jest, hasCompiler, isAsync };
   const plan = { folder, design, code, package: packagePlan(folder, code) };
   return { ...plan, recipe: workflowFor(plan) };
 }

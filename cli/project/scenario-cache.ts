@@ -2,6 +2,9 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { recompiledBy } from '../../sim/async/node-file.ts';
+import { topologyOf } from '../../sim/index.ts';
+import { mayHaveNodeFiles } from '../load/entry-points.ts';
 import { loadFile, type LoadedScenario } from '../load/load-scenario.ts';
 
 export interface CachedFile {
@@ -50,7 +53,7 @@ export class ScenarioCache {
       new Map(inputs.map((input) => [input, modifiedSince(input, began) ? UNSURE : digestOf(input)]));
     try {
       const loaded = await loadFile(path);
-      const inputs = loaded[0]?.inputs ?? [resolve(path)];
+      const inputs = [...(loaded[0]?.inputs ?? [resolve(path)]), ...nodeFilesOf(loaded)];
       return { loaded, inputs, changed: [], digests: digests(inputs) };
     } catch (error) {
       const inputs = before?.inputs ?? [resolve(path)];
@@ -58,6 +61,12 @@ export class ScenarioCache {
     }
   }
 }
+
+/** Only `build` names the files of async nodes. */
+const nodeFilesOf = (loaded: readonly LoadedScenario[]): string[] =>
+  recompiledBy(() => {
+    for (const { scenario, bundle = '' } of loaded) if (mayHaveNodeFiles(bundle)) topologyOf(scenario);
+  });
 
 function digestOf(file: string): string {
   try {

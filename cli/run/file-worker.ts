@@ -1,6 +1,6 @@
 /** A worker thread that runs one scenario file repeatedly, for tests. See programs/run-file.ts. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
+import { inOwnTurn } from '../../sim/async/own-turn.ts';
 import type { FileAnswer, RunFileOptions } from '../../programs/run-file.ts';
 import { ConfigError, run } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';

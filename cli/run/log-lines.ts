@@ -1,7 +1,7 @@
 /** The log of a Maelstrom test, for `--log-stderr`, `--log-net-send` and `--log-net-recv`. */
 import { printable } from '../../explain/base/printable.ts';
 import { run } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
+import { inOwnTurn } from '../../sim/async/own-turn.ts';
 import { TraceReader, type TraceRow } from '../../explain/facts/trace-reader.ts';
 import { instant } from '../../explain/base/quantity.ts';
 import type { MaelstromArguments } from '../args/maelstrom-options.ts';

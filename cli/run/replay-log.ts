@@ -10,7 +10,7 @@ import {
   type World,
 } from '../../sim/internal.ts';
 import { oneOf } from '../../sim/base/one-of.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
+import { inOwnTurn } from '../../sim/async/own-turn.ts';
 import { withCallLog } from '../../programs/os/base/explained.ts';
 import { violationTime } from '../../explain/facts/violation-time.ts';
 import { instant } from '../../explain/base/quantity.ts';

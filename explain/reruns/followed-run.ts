@@ -38,6 +38,8 @@ export function followed(scenario: Scenario, follower: Follower): Scenario {
       const built = scenario.build(context);
       const own = (world = context.world as World);
       const [start, dispatch] = [own.start.bind(own), own.dispatch.bind(own)];
+      // With an observer, a run of async nodes is not repeated.
+      own.guards.asyncObserver ??= {};
       own.dispatch = () => follower.event(own, dispatch);
       own.start = () => {
         follower.start?.(own);

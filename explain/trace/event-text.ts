@@ -321,7 +321,9 @@ export class EventText {
       return risk === '' ? [] : [`writes ${listed([...new Set(rows.map((row) => events.label(row)))])}${risk}`];
     const texts = rows.slice(-MOST_WRITES).map((row) => {
       const file = events.label(row);
-      const { op, value, length: kept } = JSON.parse(events.trace.detail[row] ?? '{}') as Record<string, unknown>;
+      const { op, key, value, length: kept } = JSON.parse(events.trace.detail[row] ?? '{}') as Record<string, unknown>;
+      if (op === 'put') return `stores ${key} = ${valueText(this.analysis, row, value, PAYLOAD_WIDTH)}`;
+      if (op === 'delete') return `deletes ${key} from its storage`;
       if (op === 'remove') return `removes ${file}`;
       if (op === 'truncate') return `truncates ${file} to ${counted(kept as number, 'record')}`;
       return value === undefined

@@ -62,7 +62,7 @@ export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing
     <div class="work">
       <div class="account">
         ${verdictHeader(result, options)} ${placeSection(parts, 'steps')} ${evidenceSection(result.evidence)}
-        ${replayBar(options.replayCommand, worker, result.uses !== undefined)}
+        ${replayBar(options.replayCommand, worker, result.nodes.some(({ isAsync }) => isAsync) ? 'async nodes' : result.uses && 'programs')}
       </div>
       <div class="figure ${isAboutLoad ? 'is-load' : 'is-diagram'}">
         ${lessonSection(result, options)} ${codeSection(result.evidence)} ${isAboutLoad ? load : diagram}
@@ -87,7 +87,7 @@ function experimentBody(result: RunResult, options: HtmlOptions, { trace, parts 
     ${verdictHeader(result, options)}
     ${preparedRowTexts(result).map((text) => html`<p>Before the requests, Orrery <bdi>${text}</bdi></p>`)}
     ${evidence?.proof ? proofSection(evidence, evidence.proof) : [evidenceSection(evidence), codeSection(evidence)]}
-    ${replayBar(options.replayCommand, false, true)}
+    ${replayBar(options.replayCommand, false, 'programs')}
     <div class="work">
       <div class="account">${placeSection(parts, 'steps')}</div>
       <div class="figure is-diagram">${diagramSection(result, trace)}</div>

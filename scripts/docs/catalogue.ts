@@ -1,6 +1,6 @@
 /** Generates the reference of the bundled scenarios from their registry. */
 import { groupByTopic } from '../../reports/base/scenario-topics.ts';
-import { scenarioGroups } from '../../scenarios/index.ts';
+import { allGroups } from '../../cli/load/bundled-scenarios.ts';
 import { isNamed } from '../../scenarios/worlds/check-ids.ts';
 import { readParams, type Check, type Scenario } from '../../sim/index.ts';
 import { World } from '../../sim/world/world.ts';
@@ -60,7 +60,7 @@ function formatProblem(variants: Variants): string {
 
 /** Returns the generated Markdown pages, by path. */
 export function cataloguePages(): Record<string, string> {
-  const topics = groupByTopic(scenarioGroups, (variants) => firstOf(variants).tags);
+  const topics = groupByTopic(allGroups, (variants) => firstOf(variants).tags);
   const contents = topics.map(
     ({ heading = '', items }) => `- [${heading}](#${anchorOf(heading)}) (${items.flat().length} scenarios)`,
   );

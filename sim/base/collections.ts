@@ -1,7 +1,11 @@
 /** Helpers for lists and maps. */
 
 /** Returns the value of a key, after creating it if it is missing. */
-export function valueAt<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
+export function valueAt<K, V>(
+  map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
+  key: K,
+  create: () => NoInfer<V>,
+): V {
   let value = map.get(key);
   if (value === undefined) map.set(key, (value = create()));
   return value;

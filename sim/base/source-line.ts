@@ -1,31 +1,70 @@
 /** Finds the line of the user's code that has called the engine. */
 
-const FRAME = /(?:\(|at |@)(?:file:\/\/)?((?:\w+:|\/).*?)(?:\?[^:]*)?:(\d+):\d+\)?$/;
-const ROOT = /^(.*\/)(?:dist\/(?:chunks|sim|testing|bench)|sim\/(?:base|world)|explain\/reruns)\//;
-const OWN_FOLDERS = ['sim/', 'models/', 'design/', 'scenarios/', 'explain/', 'dist/', 'cli/'];
+const FRAME = /(?:\(|at (?:async )?|@)((?:\w+:|\/).*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
+const CALLEE = /^\s*at (?:async )?(.*?) \(/;
+const ROOT = /^(.*\/)(?:dist\/(?:chunks|sim|testing|bench)|sim\/(?:async|base|world)|explain\/reruns)\//;
+const OWN_FOLDERS = ['sim/', 'models/', 'design/', 'explain/', 'dist/', 'cli/'];
 
-function framesOf(site: Error | undefined): { readonly file: string; readonly line: string | undefined }[] {
+interface Position {
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface Frame extends Position {
+  /** The name of the function, as V8 gives it: `sleep`, `Cache.read`, or empty. */
+  readonly callee: string;
+  /** The file as the stack has it, which may be a URL. */
+  readonly location: string;
+  /** Whether the function is the executor of a `new Promise`. */
+  readonly isExecutor: boolean;
+}
+
+type SourceMap = (line: number, column: number) => Position | undefined;
+
+const bundles = new Map<string, SourceMap>();
+
+/** Makes the frames of the script `name` refer to its sources. Lines and columns start at 1. */
+export const mapBundle = (name: string, map: SourceMap): void => void bundles.set(name, map);
+
+function framesOf(site: Error | undefined): Frame[] {
   return String(site?.stack)
     .split('\n')
-    .flatMap((text) => {
-      const [, file, line] = FRAME.exec(text.replaceAll('\\', '/')) ?? [];
-      return file === undefined ? [] : [{ file, line }];
+    .flatMap((text, i, all) => {
+      const [, location, line, column] = FRAME.exec(text.replaceAll('\\', '/')) ?? [];
+      if (location === undefined) return [];
+      const map = bundles.get(location);
+      const position = map
+        ? map(Number(line), Number(column))
+        : { file: location.replace(/^file:\/\//, ''), line: Number(line) };
+      const isExecutor = all[i + 1]?.includes('new Promise (<anonymous>)') === true;
+      return position ? { ...position, callee: CALLEE.exec(text)?.[1] ?? '', location, isExecutor } : [];
     });
 }
 
-/**
- * Returns the places outside Orrery, Node and packages in the stack of an error that the engine has created, the innermost
- * first. They have no folder, as in `store.ts:12`, so that a result is the same on every machine. For any other error,
- * pass one that the engine has created as `own`.
- */
-export function sourceLines(site: Error | undefined, own: Error | undefined = site): string[] {
+/** Returns the frames outside Orrery and Node, the innermost first. `own` is an error that the engine has created. */
+function foreignFrames(site: Error | undefined, own: Error | undefined, ownFolders: readonly string[]): Frame[] {
   const root = ROOT.exec(framesOf(own)[0]?.file ?? '')?.[1];
   if (root === undefined) return [];
-  return framesOf(site)
-    .filter(
-      ({ file }) => !/^node:|\/node_modules\//.test(file) && OWN_FOLDERS.every((one) => !file.startsWith(root + one)),
-    )
-    .map(({ file, line }) => `${file.slice(file.lastIndexOf('/') + 1)}:${line}`);
+  return framesOf(site).filter(
+    ({ file }) => !file.startsWith('node:') && ownFolders.every((one) => !file.startsWith(root + one)),
+  );
 }
 
+/** Returns the frames outside Orrery, Node and packages, the innermost first. See `sourceLines` for `own`. */
+export const sourceFrames = (site: Error | undefined, own: Error | undefined = site): Frame[] =>
+  foreignFrames(site, own, [...OWN_FOLDERS, 'scenarios/']).filter(({ file }) => !file.includes('/node_modules/'));
+
+/** A place has no folder, as in `store.ts:12`, so that a result is the same on every machine. */
+export const placeOf = ({ file, line }: Position): string => `${file.slice(file.lastIndexOf('/') + 1)}:${line}`;
+
+/**
+ * Returns the places outside Orrery, Node and packages in the stack of an error that the engine has created, the innermost
+ * first. For any other error, pass one that the engine has created as `own`.
+ */
+export const sourceLines = (site: Error | undefined, own: Error | undefined = site): string[] =>
+  sourceFrames(site, own).map(placeOf);
+
 export const sourceLine = (site: Error | undefined): string | undefined => sourceLines(site)[0];
+
+/** Returns the path or URL of the file that has called the engine where it created `site`. */
+export const callerFile = (site: Error): string | undefined => foreignFrames(site, site, OWN_FOLDERS)[0]?.location;

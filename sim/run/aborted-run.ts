@@ -6,6 +6,7 @@ import { SimulationError } from '../base/errors.ts';
 import { sourceLines } from '../base/source-line.ts';
 import type { ViolationIdentity } from '../base/violation-identity.ts';
 import type { Verdict } from '../check/core/verdict.ts';
+import { CallError } from '../world/call-error.ts';
 import { currentNode } from '../world/event-text.ts';
 import type { World } from '../world/world.ts';
 import { withOrigin } from './origins.ts';
@@ -37,6 +38,13 @@ const results = new WeakMap<object, RunResult>();
 
 /** Returns the run up to the error, if that is an actor's exception. */
 export const abortedResult = (error: unknown): RunResult | undefined => results.get(error as object);
+
+/** Returns whether a run has ended with the failure of an async node's operation, whose line only a traced run has. */
+export function lacksCallSite(error: unknown): boolean {
+  const result = abortedResult(error);
+  const reason = ((error as Error | undefined)?.cause as Error | undefined)?.cause;
+  return reason instanceof CallError && result?.verdicts[0]?.witness?.stack?.length === 0;
+}
 
 /** Returns the result of `play`, or its run up to an actor's exception. Other errors propagate. */
 export function orAborted<T>(play: () => T, errorText?: (error: Error) => string): T | RunResult {

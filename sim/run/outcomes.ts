@@ -4,6 +4,7 @@ import { faultText, targetsOf, wholeFaultText } from '../faults/core/schedule.ts
 import { asInjected } from '../faults/inject/grace.ts';
 import type { Injector } from '../faults/inject/injector.ts';
 import { SERVICE_NAME } from '../trace/service-requests.ts';
+import { asyncTraitsOf } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
 import type { World } from '../world/world.ts';
 import type { FaultOutcome, RunResult } from './result.ts';
@@ -33,6 +34,7 @@ export function nodeOutcome(node: Node): RunResult['nodes'][number] {
     phase,
     status,
     ...(service === undefined ? {} : { service }),
+    ...(asyncTraitsOf(node) && { isAsync: true as const }),
     ...(inventory === undefined ? {} : { inventory }),
     ...(turns === undefined || turns.length === 0 ? {} : { clock: turns }),
   };

@@ -2,6 +2,7 @@
  * A pilot run chooses faults while it watches the steps of nodes. Its result is an ordinary fault schedule, with
  * which `run` repeats it exactly.
  */
+import { ConfigError } from '../base/errors.ts';
 import { runLength } from '../base/run-seed.ts';
 import type { Micros } from '../base/time.ts';
 import { CheckRunner } from '../check/core/check-runner.ts';
@@ -113,7 +114,7 @@ export function pilotRun(
     }
     evaluation?.finish(faults, limits);
   } catch (error) {
-    if (isPilotActing) throw error;
+    if (isPilotActing || (error instanceof ConfigError && world.guards.hasAsyncNodes)) throw error;
   } finally {
     for (const cleanUp of world.cleanUps.splice(0).reverse()) cleanUp();
   }

@@ -140,6 +140,8 @@ export interface RunResult extends Lesson, LegacyFlags {
     readonly status: string;
     /** The name of the service, such as `db`, to which the machine belongs. `role` is then the product. */
     readonly service?: string;
+    /** Set for a node of `asyncNodes`. */
+    readonly isAsync?: true;
     /** The node's resources at the end of the run, such as open connections and files, if its actor reports them. */
     readonly inventory?: Readonly<Record<string, readonly string[]>>;
     /** The changes of the node's clock, if the run was recorded and the clock ever differed from true time. */

@@ -54,8 +54,9 @@ import { DirectedRun } from '../world/directed-run.ts';
 import { watchGenerators } from '../random/generator-watcher.ts';
 import type { TrafficOptions } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
-import { scenarioWarnings, warningsOf, withActorWarnings, withSources } from './warnings.ts';
-import { keepAborted } from './aborted-run.ts';
+import { scenarioWarnings, tracing, warningsOf, withActorWarnings, withSources } from './warnings.ts';
+import { keepAborted, lacksCallSite } from './aborted-run.ts';
+import { beginActionLog, rejectLastingState, type ActionLog } from './lasting-state.ts';
 import { play } from './play.ts';
 import { wordingOf } from '../world/narrator.ts';
 
@@ -176,9 +177,15 @@ export function run(scenario: Scenario, given: Partial<RunOptions> = {}): RunRes
   const { seed = scenario.seed } = checkOptions(given, RUN_OPTIONS, 'run');
   const options = { ...given, seed };
   const unrecorded = (traced: Scenario): RunResult => runAsGiven(traced, { ...options, record: false });
-  if (options.experiment === undefined)
+  if (options.experiment !== undefined)
+    return runExperiment(scenario, options.experiment, (adapted) => runAsGiven(adapted, options));
+  try {
     return withOrigin(withSources(runAsGiven(scenario, options), scenario, unrecorded), scenario);
-  return runExperiment(scenario, options.experiment, (adapted) => runAsGiven(adapted, options));
+  } catch (error) {
+    // The same failure is thrown again, now with the line of the call that nothing has awaited.
+    if (lacksCallSite(error) && options.director === undefined) runAsGiven(tracing(scenario), options);
+    throw error;
+  }
 }
 
 function runAsGiven(scenario: Scenario, options: RunOptions): RunResult {
@@ -204,17 +211,23 @@ function runOnce(scenario: Scenario, options: RunOptions, known: Resolved | unde
   const trace = record === false ? undefined : new Trace(record === true ? {} : record);
   const world = worldOf(options, trace, limits);
   const directed = options.director && new DirectedRun(world, options.director);
-  const setup = { params, end, duration, limits, trace, known, directed };
+  const setup: Setup = { params, end, duration, limits, trace, known, directed };
+  let result: RunResult | Unresolved | undefined;
   try {
-    const result = watchGenerators(directed?.draws, () => simulate(scenario, world, options, setup));
-    if (!world.history.isMissed) return result;
+    result = watchGenerators(directed?.draws, () => simulate(scenario, world, options, setup));
+    setup.log?.end(world);
   } catch (error) {
     if (!world.history.isMissed) throw world.mask?.(error) ?? error;
   } finally {
     for (const cleanUp of world.cleanUps.splice(0).reverse()) cleanUp();
   }
   // The history was needed after all. Runs are deterministic, so the same run is repeated with it.
-  return runOnce(scenario, { ...options, history: 'keep' }, known);
+  if (result === undefined || world.history.isMissed) return runOnce(scenario, { ...options, history: 'keep' }, known);
+  if (setup.log !== undefined && !('stated' in result))
+    rejectLastingState(scenario, { world, log: setup.log, result }, (same) =>
+      runOnce(same, { ...options, record: false, reruns: false }, known),
+    );
+  return result;
 }
 
 interface Setup {
@@ -226,20 +239,20 @@ interface Setup {
   readonly trace: Trace | undefined;
   readonly known: Resolved | undefined;
   readonly directed: DirectedRun | undefined;
+  /** Set by a run with async nodes that may be repeated. */
+  log?: ActionLog | undefined;
 }
 
-function simulate(
-  scenario: Scenario,
-  world: World,
-  options: RunOptions,
-  { params, end, duration, limits, trace, known, directed }: Setup,
-): RunResult | Unresolved {
+function simulate(scenario: Scenario, world: World, options: RunOptions, setup: Setup): RunResult | Unresolved {
+  const { params, end, duration, limits, trace, known, directed } = setup;
   const { redraw } = options;
   const built = guarded('build', () => scenario.build({ world, params, duration }));
   const context = { ...(built as object), params, duration };
   const ownFaults = (): readonly Fault[] => guarded('faults', () => scenario.faults(context));
   const planned = known?.faults ?? schedule(options.faults ?? ownFaults());
   if (known === undefined && planned.some(isStatedByStep)) return { stated: planned };
+  // A director serves only one run.
+  if (directed === undefined) setup.log = beginActionLog(scenario, world, planned.length > 0);
   const isBaseline = options.faults?.length === 0 && (options.baseline ?? ownFaults().length > 0);
   const injector = new Injector(world, injectable(planned));
   const healed = healedAt(planned, end);

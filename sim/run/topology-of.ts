@@ -18,6 +18,7 @@ import type { Scenario } from './scenario.ts';
 import { SESSION_SUMMARY } from './session-summary.ts';
 import type { World } from '../world/world.ts';
 import { withIdleWorld } from './world-of.ts';
+import { asyncTraitsOf } from '../world/event-loop.ts';
 import { EXPERIMENTS } from '../world/experiment.ts';
 import { EXPLORES } from '../world/request-sequence.ts';
 
@@ -32,6 +33,8 @@ export interface NemesisOf {
   readonly loadGenerators?: readonly string[];
   /** @internal The nodes of the role `client` that run custom actors. */
   readonly customClients?: readonly string[];
+  /** @internal */
+  readonly hasAsyncNodes?: boolean;
   /** @internal The limits that the scenario states itself. */
   readonly declared: NemesisLimits;
   /** @internal */
@@ -76,6 +79,7 @@ function nemesisIn(world: World, scenario: Scenario, params: Readonly<Record<str
         ...(service && !service.failOver && { elects: true as const }),
         ...(faultPoints && { faultPoints }),
         ...(throttles && { throttles }),
+        ...(asyncTraitsOf({ actor })?.storageErrors === false && { hasNoDiskErrors: true as const }),
       };
     }),
     end,
@@ -100,6 +104,7 @@ function nemesisIn(world: World, scenario: Scenario, params: Readonly<Record<str
     customClients: world.nodes.flatMap(({ id, role, guard }) =>
       role === 'client' && guard?.extendsModel === false ? id : [],
     ),
+    hasAsyncNodes: world.guards.hasAsyncNodes,
     declared: own,
     requirements: () => ({
       checks: validateChecks(

@@ -84,12 +84,15 @@ export function withSources(result: RunResult, scenario: Scenario, rerun: (trace
   const { actorWarnings = [], digest, order } = result;
   const lacksSource = actorWarnings.some(({ code, source }) => source === undefined && code !== 'shared-state');
   if (digest === '' || order !== undefined || !lacksSource) return result;
-  const traced = rerun({
-    ...scenario,
-    build(context): unknown {
-      (context.world as World).guards.traces = TRACES;
-      return scenario.build(context);
-    },
-  });
+  const traced = rerun(tracing(scenario));
   return { ...result, actorWarnings: mergeActorWarnings([...actorWarnings, ...(traced.actorWarnings ?? [])]) };
 }
+
+/** Returns a scenario whose runs take stack traces. */
+export const tracing = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  build(context): unknown {
+    (context.world as World).guards.traces = TRACES;
+    return scenario.build(context);
+  },
+});

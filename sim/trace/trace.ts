@@ -206,6 +206,18 @@ export class Trace {
     return this.columns.node[row - 1] as number;
   }
 
+  /** Runs `act` as a part of the flow whose last row is `row`, and returns the flow's last row after it. */
+  inFlow(row: number, act: () => void): number {
+    const outer = this.flowRow;
+    this.flowRow = row;
+    try {
+      act();
+      return this.flowRow;
+    } finally {
+      this.flowRow = outer;
+    }
+  }
+
   covers(at: Micros): boolean {
     return at >= this.from && at <= this.to;
   }

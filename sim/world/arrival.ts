@@ -8,6 +8,7 @@ import type { CompiledActor, FlowHandler, HandlerStep } from './compiled-actor.t
 import type { Context } from './context.ts';
 import { WorkOp } from './cpu.ts';
 import { EventKind } from './event-kind.ts';
+import { Segment } from './event-loop.ts';
 import { FlowRun, type FlowEnd } from './flow.ts';
 import { Op } from './op.ts';
 import type { Envelope } from './network.ts';
@@ -70,6 +71,7 @@ function isHeldUp(world: World, node: Node): boolean {
     const envelope: Envelope = { kind, message: a, payload, sizeBytes: 0, index: c, cause };
     world.trace?.dropped(from, node, envelope, node.status);
     if (kind === EventKind.request) refuseConnection(world, payload as CallOp, node);
+    else if (payload instanceof Segment) payload.refused();
     return true;
   }
   if (node.sluggish.length === 0 || c === DELAYED) return false;

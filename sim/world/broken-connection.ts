@@ -77,29 +77,33 @@ function notifyCaller(world: World, call: CallOp, node: Node, why: string): void
 /**
  * Resets the connections of the matching links, in both directions. Messages in flight or queued are lost, and callers
  * fail immediately. A request that has already arrived is handled, but its response is ignored. Returns the number of
- * affected messages and calls.
+ * affected messages, calls and connections of async nodes.
  */
 export function breakConnections(world: World, applies: (from: Node, to: Node) => boolean): number {
   const { network } = world;
-  const isBroken = (from: Node, to: Node): boolean =>
-    from !== to && (applies(from, to) || applies(to, from)) && isStream(world, from, to);
+  const isAffected = (from: Node, to: Node): boolean => from !== to && (applies(from, to) || applies(to, from));
+  const isBroken = (from: Node, to: Node, payload?: unknown): boolean =>
+    isAffected(from, to) && network.linkOf(from, to, payload).law.transport === 'stream';
   // Collect everything first, because a caller that is notified may call again.
   const { travelling, calls } = findOpen(world, isBroken);
   const before = network.dropped;
+  let connections = 0;
+  for (const node of world.nodes)
+    connections += node.eventLoop?.resetConnections((peer) => isAffected(node, peer)) ?? 0;
   for (const handle of travelling) loseInFlight(world, handle);
   for (const link of [...network.links]) {
-    if (!isBroken(link.from, link.to)) continue;
+    if (!isAffected(link.from, link.to) || link.law.transport !== 'stream') continue;
     for (const envelope of [...link.takeHeld(), ...network.takeBacklog(link), ...link.takeRetransmitting()])
       network.drop(link, envelope, 'reset');
     // The next message opens a new connection, and does not queue behind the old one.
     link.lastDelivery = world.now;
   }
   for (const call of calls) notifyOwnMachine(world, call, `connection to ${call.to.id} was reset`);
-  return network.dropped - before + calls.length;
+  return network.dropped - before + calls.length + connections;
 }
 
 /** Returns the messages in flight and the pending calls on the broken connections, in scheduling order. */
-function findOpen(world: World, isBroken: (from: Node, to: Node) => boolean) {
+function findOpen(world: World, isBroken: (from: Node, to: Node, payload?: unknown) => boolean) {
   const { queue, nodes, now } = world;
   const travelling: EventHandle[] = [];
   const waits: { readonly handle: EventHandle; readonly call: CallOp }[] = [];
@@ -107,7 +111,7 @@ function findOpen(world: World, isBroken: (from: Node, to: Node) => boolean) {
     if (kind <= EventKind.response) {
       // A message that is due now, or is delayed by a slow node, has already arrived.
       const travels = at > now && index >= 0;
-      if (travels && isBroken(nodes[from] as Node, nodes[to] as Node)) travelling.push(handle);
+      if (travels && isBroken(nodes[from] as Node, nodes[to] as Node, payload)) travelling.push(handle);
     } else if (kind === EventKind.wake && payload instanceof CallOp && payload.waiting) {
       if (isBroken(payload.callerNode as Node, payload.to)) waits.push({ handle, call: payload });
     }
@@ -123,6 +127,6 @@ function loseInFlight(world: World, handle: EventHandle): void {
   const { queue, network, nodes } = world;
   queue.take(handle, world.now);
   const { kind, node, a: message, b: from, c: index, payload, cause } = queue;
-  const link = network.link(nodes[from] as Node, nodes[node] as Node);
+  const link = network.linkOf(nodes[from] as Node, nodes[node] as Node, payload);
   network.drop(link, { kind, message, payload, sizeBytes: 0, index, cause }, 'reset');
 }

@@ -29,8 +29,6 @@ interface Resource {
   /** Set on a job of `node:crypto` if it is asynchronous. */
   readonly ondone?: unknown;
   hasRef?(): boolean;
-  /** @internal A user's compiler may not know this symbol. */
-  [Symbol.dispose]?(): void;
 }
 
 /** The resources that always have a callback, by their type in `node:async_hooks`. */
@@ -54,7 +52,7 @@ const OWN_WORK = /node:internal\/(streams\/writable|process\/warning)/;
 /** The number of calls of each kind whose source is looked up. */
 const TRACED_CALLS = 4;
 
-const REWRITE = 'use a flow or a timer, or run asynchronous code as a program with machines()';
+const REWRITE = 'use a flow or a timer, or run asynchronous code with asyncNodes()';
 const UNREAD = `a promise settles, but nothing can wait for it, so its result or its error is lost: ${REWRITE}`;
 const NO_NODE = 'start it in init or in a handler';
 const REAL_TIMER =
@@ -107,18 +105,21 @@ export class DroppedCallbacks {
 
   /** A promise has a parent after `then` or `await`. One that is only created, such as a library's `whenReady`, is harmless. */
   promiseCreated(promise: object, parent: unknown): void {
+    if (this.host.isInTurn) return;
     (this.promises ??= new WeakSet()).add(promise);
     if (parent !== undefined) this.note('a promise');
   }
 
   /** Code outside the run may wait for a promise that is older than the run. */
   promiseSettled(promise: object): void {
+    if (this.host.isInTurn) return;
     if (this.promises?.has(promise) !== true) this.note('a promise');
     else if (this.host.node !== undefined) this.settledAt ??= this.host.site();
   }
 
   /** Called for each asynchronous resource that Node creates during the run. */
   resourceCreated(type: string, resource: Resource): void {
+    if (this.host.isInTurn) return this.host.node?.eventLoop?.resourceCreated(type, resource);
     const kind = RESOURCES[type];
     if (kind !== undefined) return this.note(kind);
     const { world } = this.host;
@@ -166,7 +167,7 @@ export class DroppedCallbacks {
   /** Cancels one of the host's timers. Returns false if `handle` is none that was set during the run. */
   cancelHostTimer(handle: unknown): boolean {
     if (!isObject(handle) || !this.possible.delete(handle)) return false;
-    (handle as Resource)[Symbol.dispose]?.();
+    (handle as Partial<Disposable>)[Symbol.dispose]?.();
     return true;
   }
 

@@ -42,5 +42,5 @@ export function currentEventText(world: World): string {
       ? (queue.payload as CallOp | undefined)
       : (queue.payload as Response | undefined)?.call;
   if (queue.kind === EventKind.request && call !== undefined) return `${who} handling ${call.message} ${at}`;
-  return `${who}, in a flow, ${at}`;
+  return node.eventLoop === undefined ? `${who}, in a flow, ${at}` : `${who} ${at}`;
 }

@@ -2,6 +2,7 @@
 import { MODEL, type Actor } from './actor.ts';
 import { ActorGuard } from './actor-guard.ts';
 import { mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
+import type { AsyncObserver } from './event-loop.ts';
 import { interceptHost } from './host-calls.ts';
 import type { Node } from './node.ts';
 import { PayloadCopier } from './payload-copier.ts';
@@ -22,9 +23,13 @@ export class Guards {
   traces = 0;
   /** The mistakes that the command line has found in the scenario's source, or while loading it. */
   inSource: readonly ActorWarning[] = [];
+  asyncObserver: AsyncObserver | undefined = undefined;
   readonly copier: PayloadCopier;
   readonly sharedState = new SharedState();
   hasCustomActors = false;
+  hasAsyncNodes = false;
+  /** Prepares the process for async nodes. */
+  beforeBoot: (() => void) | undefined = undefined;
   /** True while a snapshot is taken. The user's `toJSON` must then not affect the node. */
   isObserving = false;
   private readonly world: World;
@@ -60,12 +65,17 @@ export class Guards {
     this.restoreHost = undefined;
   }
 
-  /** Called before the nodes boot. Programs replace the host's functions in their own way, so actors get only timers there. */
+  /** Called before the nodes boot. */
   start(): void {
     const { world } = this;
     if (this.hasCustomActors) world.cleanUps.push(() => this.sharedState.release());
-    if (this.host === undefined) return;
-    const hasPrograms = world.nodes.some(({ guard, actor }) => guard === undefined && actor.spec.process);
+    if (this.host !== undefined) this.giveWayToPrograms();
+    this.beforeBoot?.();
+  }
+
+  /** Programs replace the host's functions in their own way, so actors get only timers there. */
+  private giveWayToPrograms(): void {
+    const hasPrograms = this.world.nodes.some(({ guard, actor }) => guard === undefined && actor.spec.process);
     if (hasPrograms) this.releaseHost();
     if (this.restoreHost !== undefined) return;
     this.host = undefined;

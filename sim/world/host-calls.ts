@@ -24,6 +24,7 @@ interface NodeModules {
   };
 }
 
+type ModuleOf<Name> = Name extends keyof NodeModules ? NodeModules[Name] : object;
 type Globals = Record<string, object | undefined> & { process?: { getBuiltinModule?(name: string): unknown } };
 type Undo = () => unknown;
 
@@ -46,15 +47,15 @@ function currentHost(): SimulatedHost | undefined {
 const modules = new Map<string, unknown>();
 
 /** Returns undefined in a browser. */
-const nodeModule = <Name extends keyof NodeModules>(name: Name): NodeModules[Name] | undefined =>
-  globals.process && (valueAt(modules, name, () => globals.process?.getBuiltinModule?.(name)) as NodeModules[Name]);
+export const nodeModule = <Name extends string>(name: Name): ModuleOf<Name> | undefined =>
+  globals.process && (valueAt(modules, name, () => globals.process?.getBuiltinModule?.(name)) as ModuleOf<Name>);
 
 const originalOf = (given: HostFunction): HostFunction => Reflect.get(given, ORIGINAL) ?? given;
 
 const isModule = ({ path }: Owner): boolean => path[0]?.startsWith('node:') === true;
 
 function objectOf(owner: Owner): Properties | undefined {
-  if (isModule(owner)) return nodeModule(owner.path[0] as keyof NodeModules) as Properties | undefined;
+  if (isModule(owner)) return nodeModule(owner.path[0] as string) as Properties | undefined;
   let object: Properties | undefined = globals;
   for (const key of owner.path) object = object?.[key] as Properties | undefined;
   return object;
@@ -174,19 +175,26 @@ function watching(stub: HostFunction, stubbed: Replacement['call']): HostFunctio
   return wrapper;
 }
 
-// The classes come after their methods, which are then found on the original.
-const OWNERS = [...RANDOMNESS, ...CLOCKS, ...LOCAL_FUNCTIONS, CONSOLE, GLOBAL_TIMERS, ...OTHER_CALLBACKS]
-  .toSorted((a, b) => b.path.length - a.path.length)
-  .map((owner) => ({ owner, slots: Object.entries(owner.replacements).map((entry) => new Slot(owner, ...entry)) }));
+type Slots = readonly { readonly owner: Owner; readonly slots: readonly Slot[] }[];
+
+/** The classes come after their methods, which are then found on the original. */
+const slotsOf = (owners: readonly Owner[]): Slots =>
+  owners
+    .toSorted((a, b) => b.path.length - a.path.length)
+    .map((owner) => ({ owner, slots: Object.entries(owner.replacements).map((entry) => new Slot(owner, ...entry)) }));
+
+const ALL = slotsOf([...RANDOMNESS, ...CLOCKS, ...LOCAL_FUNCTIONS, CONSOLE, GLOBAL_TIMERS, ...OTHER_CALLBACKS]);
+const TIMERS_ONLY = ALL.filter(({ owner }) => owner === GLOBAL_TIMERS);
+const further = new WeakMap<readonly Owner[], Slots>();
 
 const patches: Patch[] = [];
 let users = 0;
 
 /** Puts the wrappers in place, until the returned function and those of all earlier calls have been called. */
-function replaceFunctions(only?: Owner): Undo {
+function replaceFunctions(all = ALL): Undo {
   let hasChangedModule = false;
-  for (const { owner, slots } of OWNERS) {
-    const object = only === undefined || only === owner ? objectOf(owner) : undefined;
+  for (const { owner, slots } of all) {
+    const object = objectOf(owner);
     if (object === undefined) continue;
     for (const slot of slots) {
       const patch = slot.replace(object);
@@ -200,6 +208,21 @@ function replaceFunctions(only?: Owner): Undo {
   return () => {
     if (--users === 0) while (patches.length > 0) patches.pop()?.undo();
   };
+}
+
+/** Replaces further functions during a run, until the returned function is called. */
+export const interceptAlso = (owners: readonly Owner[]): Undo =>
+  replaceFunctions(valueAt(further, owners, () => slotsOf(owners)));
+
+/** Runs Orrery's own `work` in the middle of a run, with the host's real functions. */
+export function withRealHost<T>(work: () => T): T {
+  const outer = active;
+  active = undefined;
+  try {
+    return work();
+  } finally {
+    active = outer;
+  }
 }
 
 /** Keeps the wrappers in place while `work` makes many runs, so that each need not replace and restore them. */
@@ -234,7 +257,7 @@ export function interceptHost(host: SimulatedHost): () => void {
   const outer = active;
   const FakeDate = globals['Date'] as new () => { getTime(): number };
   if (isFake(FakeDate)) host.fakeEpochMs = outer?.fakeEpochMs ?? new FakeDate().getTime();
-  const restore = replaceFunctions(host.isBesidePrograms ? GLOBAL_TIMERS : undefined);
+  const restore = replaceFunctions(host.isBesidePrograms ? TIMERS_ONLY : ALL);
   const stopWatching = outer === undefined && !host.isBesidePrograms ? watchCallbacks() : undefined;
   if (!host.isBesidePrograms) host.AsyncResource = nodeModule('node:async_hooks')?.AsyncResource;
   active = host;

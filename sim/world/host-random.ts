@@ -2,6 +2,7 @@
 import { hasFullHost } from '../base/behaviour.ts';
 import type { RandomStream } from '../random/stream.ts';
 import { callingStub, type Owner, type Replacement, type Substitute } from './host-functions.ts';
+import { startTimer } from './host-timers.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 const seeded = (name: string, call: Substitute): Replacement => ({ call, stubbed: callingStub('host-random', name) });
@@ -35,10 +36,17 @@ const randomInt: Substitute = ({ random, world }, args, original) => {
   return min + (hasFullHost(world.behaviour) ? below(random, range) : Math.floor(random.next() * range));
 };
 
-/** A function of `node:crypto` that is asynchronous if it gets a callback. */
+const randomFillSync: Substitute = (host, args, original) => filled(host, original(...args), args[1], args[2]);
+
+/** A function of `node:crypto` that is asynchronous if it gets a callback, which only an async node can run. */
 const unlessAsync = (name: 'randomBytes' | 'randomFill' | 'randomInt', call: Substitute): Replacement =>
   seeded(`crypto.${name}`, (host, args, original, self) => {
     if (typeof args.at(-1) !== 'function') return call(host, args, original, self);
+    if (host.node?.eventLoop !== undefined) {
+      const sync = name === 'randomFill' ? randomFillSync : call;
+      const value = sync(host, args.slice(0, -1), name === 'randomFill' ? (target) => target : original, self);
+      return void startTimer(host, 'setImmediate', [args.at(-1), null, value]);
+    }
     host.dropped.note(`crypto.${name}()`);
     return original(...args);
   });
@@ -77,9 +85,7 @@ export const RANDOMNESS: readonly Owner[] = [
       randomBytes: unlessAsync('randomBytes', fill),
       randomFill: unlessAsync('randomFill', fill),
       randomInt: unlessAsync('randomInt', randomInt),
-      randomFillSync: seeded('crypto.randomFillSync', (host, args, original) =>
-        filled(host, original(...args), args[1], args[2]),
-      ),
+      randomFillSync: seeded('crypto.randomFillSync', randomFillSync),
     },
   },
 ];

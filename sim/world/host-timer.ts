@@ -3,7 +3,7 @@
  *
  * A node's timer waits as `ctx.sleep` does, so it follows the node's clock, is held by a pause, and ends with its incarnation.
  */
-import { sourceLine } from '../base/source-line.ts';
+import { placeOf, sourceFrames, type Frame } from '../base/source-line.ts';
 import type { Micros } from '../base/time.ts';
 import { SleepOp } from './call.ts';
 import { CheckTimers, type Wait } from './check-timers.ts';
@@ -21,6 +21,16 @@ export class TimerWait extends SleepOp {
     super(delay);
     this.name = name;
   }
+}
+
+/**
+ * Names a timer after the place that has set it. A function such as `sleep`, which wraps the timer in a promise, serves many
+ * places, so its name and its caller are used. A method is no such function.
+ */
+function nameOf(kind: TimerKind, [first, wrapper, caller]: readonly Frame[]): string {
+  if (first === undefined) return kind;
+  const isHelper = first.isExecutor && caller !== undefined && /^[\w$]+$/.test(wrapper?.callee ?? '');
+  return isHelper ? `${wrapper?.callee} at ${placeOf(caller)}` : `${kind} at ${placeOf(first)}`;
 }
 
 /** All fields are private, because a handle is often a part of a node's state, which digests and reports read. */
@@ -46,8 +56,7 @@ export class HostTimer {
     this.#kind = kind;
     this.#delay = delay;
     this.#callback = callback;
-    const source = host.world.keepsTrace ? sourceLine(host.site()) : undefined;
-    this.#name = source === undefined ? kind : `${kind} at ${source}`;
+    this.#name = host.world.keepsTrace ? nameOf(kind, sourceFrames(host.site())) : kind;
     this.refresh();
   }
 
@@ -101,9 +110,13 @@ export class HostTimer {
     return this;
   }
 
-  /** @internal A user's compiler may not know this symbol. */
-  [Symbol.dispose](): void {
-    this.close();
+  // A method would be in the published types, and a user's compiler may not know its symbol.
+  static {
+    Object.defineProperty(this.prototype, Symbol.dispose, {
+      value(this: HostTimer): void {
+        this.close();
+      },
+    });
   }
 
   /** Returns a number that `clearTimeout` accepts. */

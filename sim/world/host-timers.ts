@@ -23,7 +23,7 @@ function delayOf(given: unknown): Micros {
 const isSimulated = ({ node, world, hasEnded }: SimulatedHost): boolean =>
   node !== undefined || (world.running && !hasEnded && !world.guards.isObserving);
 
-function startTimer(host: SimulatedHost, kind: TimerKind, [callback, ...rest]: unknown[]): HostTimer {
+export function startTimer(host: SimulatedHost, kind: TimerKind, [callback, ...rest]: unknown[]): HostTimer {
   if (typeof callback !== 'function') {
     const error = new TypeError(`The "callback" argument of ${kind} must be of type function`);
     throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
@@ -92,9 +92,13 @@ const clearing: Replacement = {
   },
 };
 
-/** Node depends on these callbacks, so they still run after the simulation. */
-const deferring = (name: 'queueMicrotask()' | 'process.nextTick()'): Replacement => ({
+/** The fake timers of Jest and Vitest keep the function that they replace. */
+const unfaked = (given: HostFunction, key: string): HostFunction => Reflect.get(given, 'clock')?.[`_${key}`] ?? given;
+
+/** An async node runs these callbacks in its turn. Others still run after the simulation, because Node depends on them. */
+const deferring = (key: string, name: 'queueMicrotask()' | 'process.nextTick()'): Replacement => ({
   call(host, args, original, self) {
+    if (host.node?.eventLoop !== undefined) return Reflect.apply(unfaked(original, key), self, args);
     host.dropped.note(name);
     return Reflect.apply(original, self, args);
   },
@@ -125,6 +129,6 @@ export const GLOBAL_TIMERS: Owner = { path: [], replacements: TIMER_FUNCTIONS };
 export const OTHER_CALLBACKS: readonly Owner[] = [
   { path: ['node:timers'], replacements: TIMER_FUNCTIONS },
   { path: ['AbortSignal'], replacements: { timeout: { call: timeoutSignal } } },
-  { path: [], replacements: { queueMicrotask: deferring('queueMicrotask()') } },
-  { path: ['process'], replacements: { nextTick: deferring('process.nextTick()') } },
+  { path: [], replacements: { queueMicrotask: deferring('queueMicrotask', 'queueMicrotask()') } },
+  { path: ['process'], replacements: { nextTick: deferring('nextTick', 'process.nextTick()') } },
 ];

@@ -11,6 +11,7 @@
  * calls fail with `reset`. Alternatively, each call can have its own connection (pooled-connections.ts).
  * Simplifications: there is no handshake or window, and acknowledgements are free.
  */
+import { valueAt } from '../base/collections.ts';
 import { NEVER, type Micros } from '../base/time.ts';
 import { KeyedRandom } from '../random/keyed-random.ts';
 import { PairKeys } from '../random/pair-keys.ts';
@@ -18,6 +19,7 @@ import { mix } from '../random/mix.ts';
 import { giveUpStream } from './broken-connection.ts';
 import { credit } from './effect.ts';
 import { EventKind } from './event-kind.ts';
+import { Segment } from './event-loop.ts';
 import { restoreSendOrder } from './held-segments.ts';
 import { isClear, Link, type Condition, type LinkSettings, type Splitter, type Wire } from './link.ts';
 import { affects, copiesOf, isLost } from './link-fate.ts';
@@ -167,6 +169,22 @@ export class Network {
     return link;
   }
 
+  /** Returns the link of the connections between two nodes. Unless their usual link is a stream, it is a second one. */
+  stream(from: Node, to: Node): Link {
+    const usual = this.link(from, to);
+    if (usual.law.transport === 'stream') return usual;
+    return valueAt(from.links, ~to.index, () => {
+      const link = new Link(this.world.seed, from, to, { ...usual.law, transport: 'stream', plain: false });
+      this.links.push(link);
+      return link;
+    });
+  }
+
+  /** Returns the link on which a message with this payload travels. */
+  linkOf(from: Node, to: Node, payload: unknown): Link {
+    return payload instanceof Segment ? this.stream(from, to) : this.link(from, to);
+  }
+
   /** Returns a link's settings from the places of its ends, or undefined if it may have its own. */
   private lawByPlace(from: number, to: number): LinkSettings | undefined {
     const here = this.places[from] as number;
@@ -188,8 +206,16 @@ export class Network {
     return this.draws.under(key ^ this.salt0, this.keys.second(from, to) ^ this.salt1, index);
   }
 
-  /** Sends a message between two nodes, given by index. `kind` is its event kind. */
-  send(from: number, to: number, kind: number, message: number, payload: unknown, sizeBytes: number): void {
+  /** Sends a message between two nodes, given by index. `kind` is its event kind. A segment needs its `stream`. */
+  send(
+    from: number,
+    to: number,
+    kind: number,
+    message: number,
+    payload: unknown,
+    sizeBytes: number,
+    stream?: Link,
+  ): void {
     this.sent++;
     const { world } = this;
     const { queue } = world;
@@ -202,7 +228,7 @@ export class Network {
       world.steps.sent(from, to, kind, message, payload);
       this.onSend?.(from, to, kind, message, index);
     }
-    const law = from === to ? undefined : this.directLaw(from, to, kind, index);
+    const law = from === to || stream !== undefined ? undefined : this.directLaw(from, to, kind, index);
     if (law !== undefined || from === to) {
       const latency =
         law === undefined ? LOOPBACK : law.latency.sample(this.drawsOf(from, to, this.table.key(row), index));
@@ -210,7 +236,7 @@ export class Network {
       queue.add(Math.min(NEVER - 1, queue.now + latency), kind, to, message, from, index, payload);
     } else {
       const envelope = { kind, message, payload, sizeBytes, index, cause: queue.currentCause };
-      this.sendOver(this.link(world.nodes[from] as Node, world.nodes[to] as Node), envelope);
+      this.sendOver(stream ?? this.link(world.nodes[from] as Node, world.nodes[to] as Node), envelope);
     }
     queue.currentCause = before;
   }
@@ -415,6 +441,7 @@ export class Network {
     this.dropped++;
     this.world.traffic?.lost(link.from.index, link.to.index, envelope.kind, envelope.payload);
     this.world.trace?.dropped(link.from, link.to, envelope, why);
+    if (envelope.payload instanceof Segment) envelope.payload.lost();
   }
 
   /**
@@ -431,7 +458,7 @@ export class Network {
     cause: number,
   ): boolean {
     if (from === to) return false;
-    const link = this.link(from, to);
+    const link = this.linkOf(from, to, payload);
     this.refresh(link);
     const pooled = isPooled(link, kind);
     const overtaking = !pooled && link.backlog.length > 0 && (link.backlog[0] as Envelope).index < index;

@@ -23,6 +23,7 @@ import { Context } from './context.ts';
 import { Cpu, type CpuOptions } from './cpu.ts';
 import { Disk, type DiskOptions } from './disk.ts';
 import type { Effect } from './effect.ts';
+import type { EventLoop } from './event-loop.ts';
 import { FlowList } from './flow.ts';
 import type { Link } from './link.ts';
 import { Load } from './load.ts';
@@ -154,6 +155,8 @@ export class Node {
   readonly actor: CompiledActor;
   /** Present if the node runs a custom actor. */
   readonly guard: ActorGuard | undefined;
+  /** @internal Present on an async node. */
+  eventLoop: EventLoop | undefined = undefined;
   /** The outcomes of a custom actor's calls, in all incarnations. */
   hasSuccessfulCall = false;
   firstFailedCall: { readonly at: Micros; readonly error: string } | undefined = undefined;
@@ -346,7 +349,7 @@ export class Node {
     return name;
   }
 
-  /** The outgoing links, by destination index. */
+  /** The outgoing links, by destination index. A stream beside a datagram link has the complement of that index. */
   get links(): Map<number, Link> {
     return (this.linkTable ??= new Map());
   }

@@ -98,7 +98,9 @@ export class PendingEvents {
     const travels = isInFlight && this.mayDelay(event);
     const timers = this.timersOf(node, by);
     const place = travels ? `${world.nodes[from]?.id}→${world.nodes[node]?.id}` : timers;
-    const link = travels ? world.network.link(world.nodes[from] as Node, world.nodes[node] as Node) : undefined;
+    const link = travels
+      ? world.network.linkOf(world.nodes[from] as Node, world.nodes[node] as Node, payload)
+      : undefined;
     const isStream = link?.law.transport === 'stream' && !isPooled(link, kind);
     const line = isStream ? place : travels || this.isFree(event) ? '' : timers;
     const serial = (this.serials.get(place) ?? 0) + 1;

@@ -75,17 +75,23 @@ export class SimulatedHost {
     return world.runningFlow?.node ?? this.running ?? world.booting ?? handling;
   }
 
+  /** Whether an async node is running. */
+  get isInTurn(): boolean {
+    return this.running?.eventLoop !== undefined;
+  }
+
   /** Whether the code that is running gets the simulated functions. */
   get applies(): boolean {
     return !this.isBesidePrograms || this.node?.guard !== undefined;
   }
 
-  /** Runs a node's code that is neither a handler nor a flow. */
+  /** Runs a node's code that is neither a handler nor a flow. On an async node, it is a turn of the event loop. */
   runOn(node: Node, act: () => void): void {
     const outer = this.running;
     this.running = node;
     try {
-      act();
+      if (node.eventLoop === undefined) act();
+      else node.eventLoop.turn(act);
     } finally {
       this.running = outer;
     }

@@ -150,7 +150,9 @@ export class Tracer {
     { file, op, value, length }: { file: string; op: string; value?: unknown; length?: number },
   ): void {
     const isShown = node.guard !== undefined && this.trace.covers(this.world.now);
-    this.disk('write', node, file, isShown ? this.text(node, { op, value, length }) : undefined);
+    // The record of an async node's storage describes its change itself.
+    const change = node.eventLoop !== undefined && op === 'append' ? value : { op, value, length };
+    this.disk('write', node, file, isShown ? this.text(node, change) : undefined);
   }
 
   /** Records a write to a file, or the end of its fsync. Consecutive writes to one file share a row, unless their details differ. */

@@ -221,10 +221,15 @@ export class World {
    * @throws SimulationError if there is none.
    */
   named(id: string): Node {
-    const ref = this.reserved.get(id);
-    const node = ref === undefined ? undefined : this.nodes[ref.index];
+    const node = this.find(id);
     if (node === undefined) throw new SimulationError('topology', `there is no node ${id}`);
     return node;
+  }
+
+  /** @internal */
+  find(id: string): Node | undefined {
+    const ref = this.reserved.get(id);
+    return ref === undefined ? undefined : this.nodes[ref.index];
   }
 
   /** Boots every node, in the order in which their names were reserved. */

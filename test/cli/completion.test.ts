@@ -2,13 +2,13 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { bundledScenarios } from '../../scenarios/index.ts';
+import { allScenarios } from '../../cli/load/bundled-scenarios.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { describeIfPresent } from '../support/shared.ts';
 import { ORRERY } from '../support/command.ts';
 import { makeFolder } from '../support/folders.ts';
 
-const NAMES = bundledScenarios.map(({ name }) => name);
+const NAMES = allScenarios.map(({ name }) => name);
 
 /**
  * Returns the candidates after these words, the last of which is incomplete. `files` is true if file names are offered

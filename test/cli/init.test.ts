@@ -27,7 +27,7 @@ function node(folder: string, ...args: string[]): { code: number | null; out: st
 }
 
 const nextIn = (out: string): string[] =>
-  (out.split('Next:\n')[1] ?? '')
+  (out.split('Next:\n')[1]?.split('\n\n')[0] ?? '')
     .trimEnd()
     .split('\n')
     .map((line) => line.trim());

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { configurationIn } from '../../cli/project/configuration.ts';
-import { bundledScenarios } from '../../scenarios/index.ts';
+import { allScenarios } from '../../cli/load/bundled-scenarios.ts';
 import { runOrrery, startOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
@@ -151,7 +151,7 @@ describe('names @slow', () => {
         ({ name }) => name,
       );
     expect(listed()).toEqual(['canary', 'mine']);
-    expect(listed('--bundled').toSorted()).toEqual(bundledScenarios.map(({ name }) => name).toSorted());
+    expect(listed('--bundled').toSorted()).toEqual(allScenarios.map(({ name }) => name).toSorted());
   });
 });
 

@@ -14,6 +14,11 @@ declare global {
   const db2: NodeRef<never>;
   const redis: CacheServerRef;
   const workload: Workload;
+  const Elector: new (...parts: unknown[]) => {
+    load(): Promise<void>;
+    run(): Promise<void>;
+    vote(ballot: unknown): unknown;
+  };
   function rpc(peer: string, body: object, timeoutMs: number): Promise<unknown>;
 
   /** The fields that a fragment such as `checks: …,` can show. */

@@ -26,7 +26,7 @@ const FOREIGN = new Set(
     'LoadBalancer NodePort readinessProbe livenessProbe startupProbe preStop terminationGracePeriodSeconds --autoscale',
     'Server Redis FeignClient serviceId getenv kafkaTemplate sendToQueue KafkaListener',
     // Node, HTTP and npm packages
-    'fsyncSync Connection --import autoResendUnfulfilledCommands testTimeout includeErrorInReport jest.mock',
+    'fsyncSync EventEmitter nextTick Connection --import autoResendUnfulfilledCommands testTimeout includeErrorInReport jest.mock',
     // pnpm and Yarn
     'onlyBuiltDependencies approvedGitRepositories nodeLinker node-modules',
     // The functions of a workload's adapter, and the parameter of `figures`

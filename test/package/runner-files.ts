@@ -86,3 +86,37 @@ test('observations', () => {
   writeFileSync('observed.json', json.replace(/counter[.\\w]+:\\d+/g, 'LINE'));
 });
 `;
+
+/** A node that forgets to handle the rejection of its call, if its config says so. */
+export const ASYNC_NODE = `import { setTimeout as sleep } from 'node:timers/promises';
+export default async (node, isCareful) => {
+  node.listen(() => 'pong');
+  node.show(() => ({ pings }));
+  let pings = 0;
+  for (; ; pings++) {
+    const reply = node.call(node.peers[0], 'ping');
+    if (isCareful) reply.catch(() => {});
+    await sleep(100);
+  }
+};`;
+
+/** Two of its tests pass, and one fails. */
+export const asyncTest = (header) => `${header}
+import fc from 'fast-check';
+import { always, asyncNodes, defineScenario, holds, inOwnTurn, run } from 'orrery';
+import { expectRun, faultSchedules } from 'orrery/testing';
+const pings = (config) => defineScenario({
+  name: 'pings', question: 'Do they ping?', duration: '3s', expect: holds(),
+  build: ({ world }) => void asyncNodes(world, 'peer', ['a', 'b'], { main: './peer.mjs', config }),
+  checks: () => [always('it is slow', (view) => !(view.state('a')?.pings > 10000))],
+});
+const holdsAlways = (scenario) => inOwnTurn(() => fc.assert(
+  fc.property(faultSchedules(scenario), (faults) => void expectRun(() => run(scenario, { faults })).toHold()),
+  { seed: 1, numRuns: 20, includeErrorInReport: true },
+));
+test('careless', () => holdsAlways(pings(false)));
+test('careful', () => holdsAlways(pings(true)));
+test('timers run', async () => {
+  const result = await inOwnTurn(() => run(pings(true)));
+  if (result.status !== 'held' || result.events < 100) throw new Error(JSON.stringify(result));
+});`;

@@ -1,10 +1,10 @@
 /** Uses the package with each test runner and with Yarn. The projects are folders that share one installation. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../support/folders.ts';
 import { attempt, command, pack } from './commands.ts';
-import { COUNTER, counterTest } from './runner-files.ts';
+import { ASYNC_NODE, asyncTest, COUNTER, counterTest } from './runner-files.ts';
 
 const scratch = temporaryFolder('runners');
 
@@ -145,6 +145,37 @@ test('with the preset, a test can replace globals, and its spies apply in handle
   const { output } = runTests(project('npm/globals', files), bin('jest'));
   expect(output).toMatch(/Tests: +4 passed, 4 total/);
   expect(output).not.toContain('console.log');
+});
+
+test.each([
+  ['node', "import { test } from 'node:test';", 'a.test.mjs', ['--test', '--test-reporter=tap']],
+  ['jest', '', 'a.test.js', ['jest']],
+  ['vitest', "import { test, vi } from 'vitest'; vi.useFakeTimers();", 'a.test.mjs', ['vitest', 'run']],
+])('%s runs async nodes, and shows the steps to an unhandled rejection', (name, header, file, [first, ...args]) => {
+  const settings = { jest: { fakeTimers: { enableGlobally: true } } };
+  const files = { [file]: asyncTest(header), 'peer.mjs': ASYNC_NODE, 'babel.config.json': BABEL };
+  const folder = project(`npm/async-${name}`, { ...files, 'package.json': settings });
+  const words = name === 'node' ? [process.execPath, first, ...args] : [bin(first), ...args, '--testTimeout=300000'];
+  const { output } = runTests(folder, ...words);
+  expect(output).toMatch(/# pass 2\n# fail 1\n|Tests:? +1 failed\W+2 passed/);
+  expect(output).toMatch(/unhandled rejection[^]*Steps:[^]*peer\.mjs:7/i);
+  expect(output).not.toContain('Unhandled Errors');
+});
+
+test.each([
+  ['node', {}, ['npm', 'test']],
+  ['jest', TS_JEST, [bin('jest')]],
+  ['vitest', {}, [bin('vitest'), 'run']],
+])('the test from init --async passes with %s', (runner, files, words) => {
+  const folder = project(`npm/init-${runner}`, { 'package.json': { scripts: { test: 'node --test' } }, ...files });
+  command(folder, bin('orrery'), 'init', '--async', '--test', runner);
+  const file = join(
+    folder,
+    readdirSync(folder).find((name) => name.includes('.test.')),
+  );
+  writeFileSync(file, readFileSync(file, 'utf8').replace(': 1000', ': 25'));
+  const { status, output } = runTests(folder, ...words);
+  expect([status, output]).toEqual([0, expect.stringMatching(/pass 2\n|2 passed/)]);
 });
 
 const MIXED = "const { run } = require('orrery'); import('orrery').then((all) => console.log(all.run === run));";

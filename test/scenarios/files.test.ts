@@ -5,6 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { scenarioFile } from '../../cli/host/package-paths.ts';
 import { reproOf, run } from '../../sim/index.ts';
+import { allGroups } from '../../cli/load/bundled-scenarios.ts';
 import deadBackendDesigns from '../../scenarios/dead-backend.ts';
 import { scenarioGroups } from '../../scenarios/index.ts';
 import { designOf } from '../support/design.ts';
@@ -14,7 +15,7 @@ import { digestsIn, orrery } from './run-files.ts';
 const folder = temporaryFolder('files');
 
 test('each file holds the variants of one design, whose names start with the file name', () => {
-  const files = scenarioGroups.map((designs) => [...new Set(designs.map(({ name }) => basename(scenarioFile(name))))]);
+  const files = allGroups.map((designs) => [...new Set(designs.map(({ name }) => basename(scenarioFile(name))))]);
   const there = readdirSync('scenarios').filter((name) => name.endsWith('.ts') && name !== 'index.ts');
   expect(files).toEqual(there.sort().map((name) => [name]));
 });

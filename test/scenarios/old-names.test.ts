@@ -6,6 +6,7 @@ import { describe, expect, test } from '@jest/globals';
 import { sharedEngine, withPageEngine } from '../../cli/html/engine.ts';
 import { resolveScenarios } from '../../cli/load/load-scenario.ts';
 import { scenarioFrom } from '../../cli/load/scenario-source.ts';
+import { allScenarios } from '../../cli/load/bundled-scenarios.ts';
 import { SCENARIO_FILES, SCENARIO_NAMES } from '../../compat/scenario-names.ts';
 import { bundledScenarios, questions, scenarios } from '../../scenarios/index.ts';
 import { reproOf, run, type Scenario } from '../../sim/index.ts';
@@ -50,7 +51,7 @@ describe('a command', () => {
   test.each([
     [['worked-*'], ['worked-twice', 'worked-twice-extended']],
     [['dead-backend*'], ['dead-backend', 'dead-backend-health-checks']],
-    [['*'], names],
+    [['*'], allScenarios.map(({ name }) => name)],
     [['worked-twice', 'visibility-timeout'], ['worked-twice']],
     [['scenarios/poison.ts'], ['poison-blocks', 'poison-set-aside']],
     [['scenarios/worked-twice.ts#worked-twice-extended'], ['worked-twice-extended']],

@@ -10,6 +10,9 @@ const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'project', 'd
 /** It replaces the host's functions during a run, and never uses their results. */
 const HOST_WATCHER = 'sim/world/host-calls.ts';
 
+/** The runtime of async nodes, and the scenarios that use it. Their promises and timers are simulated. */
+const ASYNC = /^(sim\/async\/|scenarios\/async[/-])/;
+
 const TIME = 'virtual time only; take the time from the context';
 const TIMER = 'virtual timers only';
 const SYNCHRONOUS = 'the simulated world is synchronous; write a generator';
@@ -63,7 +66,9 @@ const EXACT_MATHS: ReadonlySet<string> = new Set([
 ]);
 
 export const banned: Rule = (modules) =>
-  modules.filter((module) => isProduct(module.path) && module.path !== HOST_WATCHER).flatMap((module) => check(module));
+  modules
+    .filter((module) => isProduct(module.path) && module.path !== HOST_WATCHER && !ASYNC.test(module.path))
+    .flatMap((module) => check(module));
 
 function check(module: SourceModule): Finding[] {
   const folder = folderOf(module.path);

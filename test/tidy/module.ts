@@ -37,6 +37,7 @@ const OWN_ENTRY_POINTS: Readonly<Record<string, string>> = {
   orrery: 'sim/index.ts',
   'orrery/models': 'models/index.ts',
   'orrery/scenarios': 'scenarios/index.ts',
+  'orrery/programs': 'entries/programs.ts',
   'orrery/reports': 'reports/index.ts',
 };
 

@@ -1,4 +1,4 @@
-/** Rule: only programs/node/ uses Node's internal modules and bindings, so a new Node version affects one folder. */
+/** Rule: only programs/node/ uses Node's internal modules and bindings, so a new Node version affects one folder. Async nodes have one such file. */
 import type { Rule } from './finding.ts';
 import { isProduct } from './layers.ts';
 
@@ -6,7 +6,7 @@ const INTERNAL = /\b(bindingOf|internalBinding|nodeRequire)\b|\.binding\(|\(['`]
 
 export const nodeInternals: Rule = (modules) =>
   modules
-    .filter(({ path }) => isProduct(path) && !path.startsWith('programs/node/'))
+    .filter(({ path }) => isProduct(path) && !path.startsWith('programs/node/') && path !== 'sim/async/host-process.ts')
     .flatMap(({ path, lines }) =>
       lines.flatMap((text, index) =>
         INTERNAL.test(text)

@@ -3,19 +3,75 @@
 /** Returns its argument for TypeScript output, and '' for JavaScript output. */
 type Types = (text: string) => string;
 
-export function starterScenario(typed: boolean): string {
-  const types: Types = (text) => (typed ? text : '');
-  return `${actorText(types)}\n${scenarioText(types)}`;
+const typesOf =
+  (typed: boolean): Types =>
+  (text) =>
+    typed ? text : '';
+
+/** With `nodeFile`, the shop is the async class in that file. Otherwise it is an actor. */
+export function starterScenario(typed: boolean, nodeFile?: string): string {
+  const types = typesOf(typed);
+  if (nodeFile === undefined)
+    return `${header('crash, defineActor')}${actorText(types)}\n${scenarioText(types, "const node = world.node('shop', { actor: shop(isDurable) });")}`;
+  const shop = `// Each boot evaluates the file again, so a crash also erases its variables.
+      const [node] = asyncNodes(world, 'shop', ['shop'], { main: './${nodeFile}', config: { isDurable } });`;
+  return `${header('asyncNodes, crash')}${types('\ninterface Orders {\n  ids: string[];\n}\n')}\n${scenarioText(types, shop)}`;
 }
 
-const actorText = (types: Types): string => `/**
+/** Returns the file of the async starter: a class, and the function that connects it to its node. */
+export function starterNode(typed: boolean): string {
+  const types = typesOf(typed);
+  return `${types(`import type { AsyncNode } from 'orrery';
+
+interface Store {
+  put(key: string, value: unknown): Promise<void>;
+  list(): Promise<[key: string, value: unknown][]>;
+}
+
+`)}/** An ordinary class, which gets its store from outside. Replace it with your own. */
+class Shop {
+  ids${types(': string[]')} = [];
+  #store${types(': Store')};
+  #isDurable${types(': boolean')};
+
+  constructor(store${types(': Store')}, isDurable${types(': boolean')}) {
+    this.#store = store;
+    this.#isDurable = isDurable;
+  }
+
+  async load() {
+    this.ids = (await this.#store.list()).map(([id]) => id);
+  }
+
+  async order(id${types(': string')}) {
+    // The unsafe shop saves the order a little later, so a crash can lose it.
+    if (this.#isDurable) await this.#store.put(id, true);
+    else setTimeout(() => this.#store.put(id, true), 500);
+    if (!this.ids.includes(id)) this.ids.push(id);
+    return { confirmed: true };
+  }
+}
+
+/** Orrery calls this at every boot of the node. */
+export default async (node${types(': AsyncNode')}, { isDurable }${types(': { isDurable: boolean }')}) => {
+  const shop = new Shop(node.storage, isDurable);
+  await shop.load();
+  node.show(() => ({ ids: shop.ids }));
+  node.listen({ order: ({ id }) => shop.order(id) });
+};
+`;
+}
+
+const header = (names: string): string => `/**
  * Are confirmed orders durable? The unsafe shop confirms an order immediately,
- * and the durable shop first waits for fsync. Both crash after 3.5 seconds.
+ * and the durable shop first waits for its disk. Both crash after 3.5 seconds.
  * \`orrery run\` shows which of them loses orders.
  */
-import { crash, defineActor, defineScenario, exactlyOnce, holds, ms, s, violates } from 'orrery';
+import { ${names}, defineScenario, exactlyOnce, holds, ms, s, violates } from 'orrery';
 import { client, closedLoop } from 'orrery/models';
-${types(`
+`;
+
+const actorText = (types: Types): string => `${types(`
 /** The requests that a shop handles, and their responses. */
 interface Shop {
   order(request: { id: string }): { confirmed: boolean };
@@ -52,6 +108,7 @@ const shop = (isDurable${types(': boolean')}) =>
 
 const scenarioText = (
   types: Types,
+  shop: string,
 ): string => `const design = (name${types(': string')}, isDurable${types(': boolean')}) =>
   defineScenario({
     name,
@@ -59,7 +116,7 @@ const scenarioText = (
     duration: s(8), // virtual time: the run itself takes milliseconds
     recovery: s(2),
     build({ world }) {
-      const node = world.node('shop', { actor: shop(isDurable) });
+      ${shop}
       for (const customer of ['ann', 'bob']) {
         world.node(customer, {
           actor: client({

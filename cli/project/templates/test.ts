@@ -41,6 +41,27 @@ test('the unsafe shop loses orders in a crash', () => {
 });
 `;
 
+const asyncPropertyTest = (runner: Runner, design: string, module: string): string => `import fc from 'fast-check';
+import { inOwnTurn, run } from 'orrery';
+import { expectRun, faultSchedules, seeds } from 'orrery/testing';
+import { durableShop, unsafeShop } from './${module}';
+
+// Async nodes need their own turn of the event loop, so inOwnTurn wraps each test.
+test('${TITLE}', async () => {
+  const property = fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
+    expectRun(() => run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
+  });
+  // A bug that needs two well-timed faults can take thousands of runs.
+  await inOwnTurn(() => fc.assert(property, { numRuns: 1000, includeErrorInReport: true }));
+}${runner === 'node' ? '' : ', 600_000'});
+
+test('the unsafe shop loses orders in a crash', async () => {
+  await inOwnTurn(() => {
+    expectRun(run(unsafeShop, { seed: 'crash' })).toViolate('confirmed orders are kept', { scenario: '${design}' });
+  });
+});
+`;
+
 /** Without a transformer, Jest cannot import the scenario, which is an ES module. The search loads it itself. */
 const searchTest = (design: string): string => `const { assertHolds } = require('orrery/test');
 
@@ -57,9 +78,10 @@ test('the unsafe shop loses orders in a crash', () => {
 `;
 
 /** Returns the test. `design` is the design's file in the same folder. */
-export function testText(runner: Runner, design: string, jest: JestSetup | undefined): string {
-  if (jest === undefined) return HEADERS[runner] + propertyTest(runner, design, design);
+export function testText(runner: Runner, design: string, jest: JestSetup | undefined, isAsync = false): string {
+  const template = isAsync ? asyncPropertyTest : propertyTest;
+  if (jest === undefined) return HEADERS[runner] + template(runner, design, design);
   if (!jest.typed) return searchTest(design);
   const module = design.replace(/\.ts$/, jest.importExtension);
-  return (jest.hasGlobals ? '' : HEADERS.jest) + propertyTest(runner, design, module);
+  return (jest.hasGlobals ? '' : HEADERS.jest) + template(runner, design, module);
 }

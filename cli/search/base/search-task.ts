@@ -203,6 +203,8 @@ export type Recording = { readonly schedule: ScheduleJson; readonly runs?: numbe
 /** Returned instead of any result if the scenario or the settings are invalid in this worker. */
 export interface WorkerError {
   readonly refused: string;
+  /** Set if the reason is that two runs differ. */
+  readonly diverged?: true;
 }
 
 /** The outcome of a run without faults. `run` is absent if it ended with an error. */

@@ -148,7 +148,7 @@ export class SearchPool implements Workers {
       if (task.kind === 'investigate') this.investigators.set(runNameOf(task), thread);
       if (task.kind === 'experiment') this.investigators.set(task.request.name, thread);
       const answer = await thread.run<T | WorkerError>([this.setting, task], timeout, this.setting.base);
-      if ('refused' in answer) throw new Exit(ExitCode.usage, answer.refused);
+      if ('refused' in answer) throw new Exit(answer.diverged ? ExitCode.diverged : ExitCode.usage, answer.refused);
       return answer;
     } finally {
       if (isFresh) await thread?.end();

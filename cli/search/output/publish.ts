@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Finding } from '../../../sim/index.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
-import { inOwnTurn } from '../../../programs/node/realm/own-turn.ts';
+import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../../reports/index.ts';
 import { commandFor } from '../../load/command-text.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';

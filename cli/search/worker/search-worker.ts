@@ -16,7 +16,8 @@ import {
   type Trial,
   type World,
 } from '../../../sim/internal.ts';
-import { inOwnTurn } from '../../../programs/node/realm/own-turn.ts';
+import { LastingStateError } from '../../../sim/run/lasting-state.ts';
+import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import { reachingTheHost } from '../../../programs/node/realm/host-resources.ts';
 import { countingRuns } from '../../../sim/run/counting-runs.ts';
 import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
@@ -127,7 +128,7 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
     return await inOwnTurn(() => rejectUnhandled(() => withHostGuard(() => withHostWrappers(work))));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)
-      return { refused: textOf(error) };
+      return { refused: textOf(error), ...(error instanceof LastingStateError && { diverged: true as const }) };
     throw error;
   }
 });

@@ -126,7 +126,8 @@ const DISK_MODES = ['slow', 'full', 'fsync', 'torn'] as const;
 /**
  * Generates a disk fault. A full disk, a failing `fsync` and a torn write count as taking the node down, because a
  * careful node stops after a failed write or sync. The node is therefore restarted when the fault ends. A failing
- * `fsync` may lose data, so it is generated only if a quorum survives without the node.
+ * `fsync` may lose data, so it is generated only if a quorum survives without the node. An async node that
+ * has not opted into errors gets a torn write instead.
  */
 export const generateDisk: FaultGenerator = (draw) => {
   const { arena, random, severity, room } = draw;
@@ -136,7 +137,7 @@ export const generateDisk: FaultGenerator = (draw) => {
   const { node, hit, window } = target;
   if (mode === 'slow') return [diskSlow({ ...hit, factor: pickBySeverity(random, severity, [2, 10, 50, 200]) })];
   if (room < 2 || !arena.targets('crash').includes(node)) return [];
-  if (mode === 'torn') {
+  if (mode === 'torn' || node.hasNoDiskErrors === true) {
     const { at, ...rest } = arena.within(window, 0.5, 1);
     return [tornWrite(hit), crash({ node: hit.node, at, ...rest })];
   }

@@ -18,10 +18,11 @@ import type { Scenario } from '../../run/scenario.ts';
 import { VERSION } from '../../run/version.ts';
 import { directedDraws } from '../../world/directed-draws.ts';
 import { orderRules, type ChosenOrder, type OrderOptions, type OrderRules } from '../../world/director.ts';
+import { nemesisOf } from '../../run/topology-of.ts';
 import { withIdleWorld } from '../../run/world-of.ts';
 import { mergeCoverage, neverFired, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
 import { outcomeFrom, type SearchOutcome } from '../strategies/search.ts';
-import { attempt, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
+import { attempt, checkLastingState, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
 import { describeOrder, DecisionRecorder, type OrderFinding } from './order-finding.ts';
 import type { StrategyState, Strategy } from './order-strategy.ts';
 
@@ -198,6 +199,7 @@ class Exploration {
     const randomValues = rules.randomValues ?? strategy.randomValues;
     this.rules = randomValues === undefined ? rules : { ...rules, randomValues };
     const params = readParams(scenario.params, options.params);
+    if (nemesisOf(scenario, params).hasAsyncNodes === true) checkLastingState(scenario, { seed, params });
     const draws = directedDraws(seed, (stream) => this.fixed.add(stream));
     const faults = watchGenerators(draws, () => plannedFaults(scenario, seed, params, options.faults));
     this.trial = { seed, params, faults };

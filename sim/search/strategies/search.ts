@@ -54,7 +54,15 @@ import {
   type Turn,
 } from './strategy.ts';
 import { SystematicPlan } from './systematic.ts';
-import { attempt, failuresOf, undecidedIn, unevaluatedIn, type Attempt, type Trial } from '../trials/trial.ts';
+import {
+  attempt,
+  checkLastingState,
+  failuresOf,
+  undecidedIn,
+  unevaluatedIn,
+  type Attempt,
+  type Trial,
+} from '../trials/trial.ts';
 import { reasonsOf } from '../coverage/undecided-reasons.ts';
 import { violationKind } from '../trials/violation-kind.ts';
 
@@ -300,6 +308,7 @@ export class SearchSpace {
    */
   trial(index: number, progress?: PilotProgress): Trial {
     const run = this.inputsAt(index);
+    this.#checkLastingState();
     if (this.plan !== undefined) {
       const faults = this.plan.faultsAt(index, progress);
       if (faults === undefined)
@@ -321,9 +330,15 @@ export class SearchSpace {
    * @internal
    */
   evaluate(index: number, evaluating: Evaluating): SearchOutcome {
+    this.#checkLastingState();
     const outcome = this.runSchedule(index, evaluating);
     if (this.subject !== 'programs') this.#inputWatch.note(index, outcome.coverage);
     return withOwnFaults(outcome, screening(this.scenario), this.params);
+  }
+
+  #checkLastingState(): void {
+    const { scenario, params, nemesis } = this;
+    if (nemesis.hasAsyncNodes === true) checkLastingState(scenario, { seed: scenario.seed, params });
   }
 
   private runSchedule(index: number, evaluating: Evaluating): SearchOutcome {
@@ -402,6 +417,7 @@ export class SearchSpace {
   private get plan(): SystematicPlan | undefined {
     const { scenario, params, options } = this;
     if (options.strategy !== 'systematic' || this.#plan !== undefined) return this.#plan;
+    this.#checkLastingState();
     const extended = extendedNemesis(this.nemesis, this.extensionAt(0));
     // Only the end moves. The plan prefers calls after the usual quiet start, but also fails those that occur only in it.
     const { begin, maxDuration } = resolveLimits(this.nemesis.limits, this.nemesis.topology, this.safetyOnly);

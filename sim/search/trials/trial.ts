@@ -6,6 +6,8 @@ import type { Status, Verdict } from '../../check/core/verdict.ts';
 import { scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { canonicalJson } from '../../base/json.ts';
 import type { RunResult } from '../../run/result.ts';
+import { uncounted } from '../../run/counting-runs.ts';
+import { LastingStateError, watchLastingState } from '../../run/lasting-state.ts';
 import { run, type RunOptions } from '../../run/run.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import type { OperationLimits } from '../../world/operation-limits.ts';
@@ -84,9 +86,14 @@ export function attempt(
   try {
     return { result: run(scenario, { ...optionsOf(trial), ...also }) };
   } catch (error) {
-    if (error instanceof ConfigError || !(error instanceof Error)) throw error;
+    if (error instanceof ConfigError || error instanceof LastingStateError || !(error instanceof Error)) throw error;
     return { error: error.message, broken: brokenCheck(error), thrown: error };
   }
+}
+
+/** Makes the first run of async nodes one that looks for lasting state. Pilots and directed runs cannot. */
+export function checkLastingState(scenario: Scenario, { seed, params }: Omit<Trial, 'faults'>): void {
+  if (watchLastingState(scenario)) attempt(uncounted(scenario), { seed, params, faults: [] });
 }
 
 /**

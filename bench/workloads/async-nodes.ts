@@ -1,0 +1,84 @@
+/** Compares one election as async nodes, as actors and as a program, and measures the memory of many schedules. */
+import { inPackage } from '../../cli/host/package-paths.ts';
+import { asyncNodes, inOwnTurn, profileNamed, searchSchedules, type NodeFile } from '../../sim/index.ts';
+import { usageOf } from '../base/command-usage.ts';
+import type { Line, Row } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
+import { election, IDS } from '../election/checks.ts';
+import peer from '../election/peer.ts';
+
+/** The schedules of each form's search. */
+const FORMS = { inline: 2_000, file: 2_000, actors: 2_000, program: 200 } as const;
+const TARGETS = { actors: 1 / 3, program: 5 } as const;
+const MEMORY = { from: 1_000, to: 10_000, mostMiB: 2 } as const;
+
+type Form = keyof typeof FORMS;
+
+/** Returns the schedules per processor second of a whole command. */
+function rateOf(form: Form, size: number): number {
+  const schedules = Math.round(FORMS[form] * size);
+  const flags = ['--seed=1', '--jobs=1', '--strategy=random', `--schedules=${schedules}`];
+  return schedules / usageOf(['search', inPackage(`bench/election/${form}.ts`), ...flags]).cpu;
+}
+
+const speed: Row = {
+  name: 'async-speed',
+  group: 'async',
+  measure({ rounds, size }): readonly Line[] {
+    const forms = Object.keys(FORMS) as Form[];
+    const all = Array.from({ length: rounds }, () => forms.map((form) => rateOf(form, size)));
+    const ratesOf = (form: Form): number[] => all.map((round) => round[forms.indexOf(form)] as number);
+    const ratio = (form: Form, other: keyof typeof TARGETS): Line => ({
+      work: `election, ${form} against ${other}`,
+      figure: spreadOf(perRound(ratesOf(form), ratesOf(other), (ours, theirs) => ours / theirs)),
+      unit: '×',
+      budget: { sense: 'at least', limit: TARGETS[other] },
+    });
+    return [
+      ...forms.map((form): Line => ({
+        work: `election as ${form}, schedules`,
+        figure: spreadOf(ratesOf(form)),
+        unit: '/s',
+      })),
+      ...(['inline', 'file'] as const).flatMap((form) => [ratio(form, 'actors'), ratio(form, 'program')]),
+    ];
+  },
+};
+
+/** Returns the growth of the live heap, in MiB. All schedules run in one turn, as in a property test. */
+function growthOf(main: typeof peer | NodeFile, size: number): number {
+  const scenario = election('memory', (world) => asyncNodes(world, 'peer', IDS, main));
+  const heaps: number[] = [];
+  const marks = [MEMORY.from, MEMORY.to].map((mark) => Math.round(mark * size));
+  const options = {
+    seed: '1',
+    profile: profileNamed('crashes'),
+    strategy: 'random',
+    count: marks[1] as number,
+  } as const;
+  for (const { index } of searchSchedules(scenario, options)) {
+    if (!marks.includes(index + 1)) continue;
+    globalThis.gc?.();
+    heaps.push(process.memoryUsage().heapUsed / 2 ** 20);
+  }
+  return (heaps[1] as number) - (heaps[0] as number);
+}
+
+const memory: Row = {
+  name: 'async-memory',
+  group: 'async',
+  flags: ['--expose-gc'],
+  measure: ({ size }) =>
+    inOwnTurn(() =>
+      Object.entries({ inline: peer, file: { main: inPackage('bench/election/peer.ts') } }).map(
+        ([form, main]): Line => ({
+          work: `election as ${form}, growth of the heap from schedule ${MEMORY.from * size} to ${MEMORY.to * size}`,
+          figure: spreadOf([growthOf(main, size)]),
+          unit: 'MiB',
+          budget: { sense: 'at most', limit: MEMORY.mostMiB },
+        }),
+      ),
+    ),
+};
+
+export const asyncRows: readonly Row[] = [speed, memory];

@@ -1,0 +1,129 @@
+/** Nodes whose code is an async function. To the engine, each is an actor whose events are the turns of an event loop. */
+import { valueAt } from '../base/collections.ts';
+import { ConfigError } from '../base/errors.ts';
+import { isObject } from '../base/objects.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+import type { WorldBuilder } from '../run/scenario.ts';
+import type { Actor, NodeRef } from '../world/actor.ts';
+import { ASYNC_NODE, type AsyncTraits } from '../world/event-loop.ts';
+import type { NodeOptions } from '../world/node.ts';
+import type { World } from '../world/world.ts';
+import { Incarnation } from './incarnation.ts';
+import type { AnyProtocol, AsyncNode, Untyped } from './node-api.ts';
+import { mainOfFile } from './node-file.ts';
+import { beginTurns } from './node-loop.ts';
+import { copyMessage } from './payloads.ts';
+
+/** The file that has a node's code. It and its imports are evaluated for each node, at each boot. */
+export interface NodeFile {
+  /**
+   * The path of the file, from the file that calls `asyncNodes`, or its URL. Its default export is the node's function:
+   * `async (node, config) => …`.
+   */
+  readonly main: string | { readonly href: string };
+  /**
+   * Plain data, such as the scenario's parameters. Each boot gets a copy.
+   * @defaultValue undefined
+   */
+  readonly config?: unknown;
+}
+
+/** The options of `asyncNodes`. */
+export interface AsyncNodeOptions<S = Untyped> extends Pick<
+  NodeOptions<never, never>,
+  'zone' | 'region' | 'component' | 'disk' | 'clock' | 'ntp' | 'bootTime'
+> {
+  /**
+   * Whether a search also fills the node's disk and fails its fsync, so that `storage` rejects.
+   * @defaultValue `false`
+   */
+  readonly storageErrors?: boolean;
+  /**
+   * Returns the node's current phase, such as `leader`. Reports show it, and a search aims faults at its changes.
+   * @defaultValue The role.
+   */
+  readonly phase?: (state: Partial<S>) => string;
+}
+
+const FILE: OptionFields<NodeFile> = { main: "the path of a file, such as './peer.ts'", config: true };
+const OPTIONS: OptionFields<AsyncNodeOptions> = {
+  zone: true,
+  region: true,
+  component: true,
+  disk: true,
+  clock: true,
+  ntp: true,
+  bootTime: true,
+  storageErrors: true,
+  phase: true,
+};
+
+type Main = (node: AsyncNode, incarnation: Incarnation) => unknown;
+
+const incarnations = new WeakMap<World, Incarnation[]>();
+
+/** Returns the current incarnations of a world's async nodes, by their indices. */
+function incarnationsOf(world: World): Incarnation[] {
+  return valueAt(incarnations, world, () => {
+    const all: Incarnation[] = [];
+    world.guards.hasAsyncNodes = true;
+    world.guards.beforeBoot = () => beginTurns(world);
+    world.observers.push({ handled(): void {}, crashed: ({ index }) => all[index]?.connections.crashed() });
+    return all;
+  });
+}
+
+function mainOf(world: World, given: unknown): Main {
+  if (typeof given === 'function') return (node) => given(node);
+  if (!isObject(given))
+    throw new ConfigError('asyncNodes: main', given, "an async function, or a file as in { main: './peer.ts' }");
+  const { main, config } = checkOptions(given as NodeFile, FILE, 'asyncNodes');
+  const load = mainOfFile(world, main);
+  return (node, { loop }) => load()(node, copyMessage(loop, config));
+}
+
+function actorOf(world: World, role: string, names: readonly string[], main: Main): Actor<unknown, AnyProtocol> {
+  const all = incarnationsOf(world);
+  return {
+    role,
+    init: () => ({}),
+    start(_state, { self }): void {
+      const incarnation = (all[self.index] = new Incarnation(world.named(self.id)));
+      const node = incarnation.api(names.filter((name) => name !== self.id));
+      // Node reports a rejection of the function as unhandled.
+      incarnation.loop.run(() => void main(node, incarnation));
+    },
+    forward: (message, body, { self }) => (all[self.index] as Incarnation).receive(message, body),
+  };
+}
+
+/**
+ * Adds nodes that run an async function at every boot, and returns their references. A crash ends it, with all its timers and
+ * promises. The nodes share the variables around an inline function, so prefer a file for code that has module state.
+ * `options` may be a function of the node's name.
+ * @throws ConfigError if an argument is invalid, or the file cannot be compiled.
+ */
+export function asyncNodes<S = Untyped, P = AnyProtocol>(
+  world: WorldBuilder,
+  role: string,
+  ids: readonly (string | NodeRef)[],
+  main: ((node: AsyncNode<S, P>) => unknown) | NodeFile,
+  options: AsyncNodeOptions<S> | ((id: string) => AsyncNodeOptions<S>) = {},
+): NodeRef<P, Partial<S>>[] {
+  if (typeof world?.node !== 'function')
+    throw new ConfigError('asyncNodes: world', world, 'the world that build receives');
+  if (typeof role !== 'string' || role === '') throw new ConfigError('asyncNodes: role', role, "a name such as 'peer'");
+  if (!Array.isArray(ids) || ids.length === 0)
+    throw new ConfigError('asyncNodes: ids', ids, "a list of names, such as ['a', 'b']");
+  const names = ids.map((id: string | NodeRef) => (isObject(id) ? id.id : id));
+  const actor = actorOf(world as World, role, names, mainOf(world as World, main));
+  return names.map((name) => {
+    const given = typeof options === 'function' ? options(name) : options;
+    const { storageErrors = false, phase, ...rest } = checkOptions(given, OPTIONS, 'asyncNodes');
+    if (typeof storageErrors !== 'boolean')
+      throw new ConfigError('asyncNodes.storageErrors', storageErrors, 'true or false');
+    const traits: AsyncTraits = { isInline: typeof main === 'function', storageErrors };
+    const own = { ...actor, ...(phase && { phase }), [ASYNC_NODE]: traits };
+    return world.node(name, { ...rest, actor: own as unknown as Actor<Partial<S>, P> });
+  });
+}

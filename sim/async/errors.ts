@@ -1,0 +1,33 @@
+/** The errors that async nodes receive, and those with which they fail a run. */
+import { isObject } from '../base/objects.ts';
+import { CallError } from '../world/call-error.ts';
+
+/** Libraries expect an `Error`, so a failure is an instance of both classes. Without `new Error`, it needs no stack trace. */
+const FAILURE: object = Object.create(Error.prototype, {
+  name: { value: 'CallError', writable: true, configurable: true },
+  [Symbol.for('orrery.CallError')]: { value: true },
+  [Symbol.toStringTag]: { value: 'Error' },
+});
+
+/** Returns the stack of `site` under another first line. */
+export const stackOf = (title: string, site: Error | undefined): string =>
+  [title, ...(site?.stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? [])].join('\n');
+
+/** `site` is the place that has started the operation. */
+export function toError({ kind, code, message, definite, detail }: CallError, site?: Error): Error & CallError {
+  const error: Error & CallError = Object.assign(Object.create(FAILURE), { kind, code, message, definite, detail });
+  const stack = stackOf(`CallError: ${message}`, site);
+  return Object.defineProperty(error, 'stack', { value: stack, writable: true, configurable: true });
+}
+
+/** Returns the plain form of a failure, as a reply has it. */
+export const toCallError = ({ kind, code, message, definite, detail }: CallError): CallError =>
+  new CallError(kind, code, message, definite, detail);
+
+/** Returns the error for a rejection without a handler. It has the stack of the reason. */
+export function unhandled(reason: unknown): Error {
+  const error = new Error(String(reason), { cause: reason });
+  error.name = 'UnhandledRejection';
+  error.stack = stackOf(String(error), isObject(reason) ? (reason as Error) : undefined);
+  return error;
+}

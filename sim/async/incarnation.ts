@@ -1,0 +1,205 @@
+/** One life of an async node, from its boot to its crash: its API, and the handling of its messages. */
+import { SimulationError } from '../base/errors.ts';
+import { hint } from '../base/nearest.ts';
+import { isObject } from '../base/objects.ts';
+import { ms, type Duration } from '../base/time.ts';
+import type { Invocation } from '../history/history.ts';
+import type { Flow, NodeRef } from '../world/actor.ts';
+import { DEFAULT_SIZE_BYTES } from '../world/call.ts';
+import { CallError } from '../world/call-error.ts';
+import { createCall } from '../world/create-call.ts';
+import { EventKind } from '../world/event-kind.ts';
+import { asyncTraitsOf } from '../world/event-loop.ts';
+import type { Node } from '../world/node.ts';
+import { Op } from '../world/op.ts';
+import { OperationWithheld } from '../world/operation-limits.ts';
+import { Connections, ConnectionSegment } from './connections.ts';
+import { toCallError } from './errors.ts';
+import type { AsyncNode, Connection } from './node-api.ts';
+import { NodeLoop } from './node-loop.ts';
+import { copyMessage } from './payloads.ts';
+import { NEVER_SETTLES, storageOf } from './storage.ts';
+
+const CALL_TIMEOUT = ms(500);
+
+type Handler = (body: unknown, from: string) => unknown;
+type Listener = ((message: string, body: unknown, from: string) => unknown) | Readonly<Record<string, Handler>>;
+
+/** An operation that other code settles. */
+class Pending extends Op<unknown> {
+  protected override start(): void {}
+}
+
+function checkFunction(value: unknown, name: string): void {
+  if (typeof value !== 'function') throw new TypeError(`${name} must be a function, and is ${String(value)}`);
+}
+
+export class Incarnation {
+  readonly loop: NodeLoop;
+  readonly connections: Connections;
+  private readonly node: Node;
+  private listener: Listener | undefined = undefined;
+  private listenSite: Error | undefined = undefined;
+  /** The messages that wait for `listen`. */
+  private readonly waiting: Pending[] = [];
+  /** Checks expect the operations of one client to be sequential, so concurrent ones get further sessions. */
+  private readonly busySessions = new Set<number>();
+
+  constructor(node: Node) {
+    this.node = node;
+    this.loop = node.eventLoop = new NodeLoop(node);
+    this.connections = new Connections(this.loop);
+  }
+
+  /** The functions need no `this`, so a class can be given `{ request: node.call }`. */
+  api(peers: readonly string[]): AsyncNode {
+    const { loop, node } = this;
+    const api = {
+      id: node.id,
+      peers,
+      send: this.send.bind(this),
+      call: this.call.bind(this),
+      listen: this.listen.bind(this),
+      connect: this.connect.bind(this),
+      accept: (handler: (connection: Connection) => unknown): void => {
+        checkFunction(handler, 'the handler of node.accept');
+        if (loop.admits('accepts connections')) this.connections.accept(handler);
+      },
+      storage: storageOf(loop),
+      show(state: () => unknown): void {
+        checkFunction(state, 'the argument of node.show');
+        loop.stateOf = state;
+      },
+      operation: this.operation.bind(this),
+    };
+    // A class may keep these objects in its fields, which reports show.
+    for (const part of [api, api.storage]) Object.defineProperty(part, 'toJSON', { value: () => undefined });
+    return api as AsyncNode;
+  }
+
+  /** A class could take the exception for a failure of the network, so a wrong name also fails the run. */
+  private target(to: string | NodeRef, method: string): Node {
+    const { nodes } = this.node.world;
+    const found = isObject(to) ? nodes[to.index] : this.node.world.find(to);
+    if (found !== undefined) return found;
+    const names = nodes.map(({ id }) => id);
+    const advice = hint(String(to), names) || `: there are ${names.slice(0, 10).join(', ')}`;
+    return this.reject(`node.${method} has the unknown node ${String(to)}${advice}`);
+  }
+
+  private messageName(message: string, method: string): string {
+    if (typeof message === 'string' && message !== '') return message;
+    return this.reject(`node.${method} expects a node, the name of a message and then its body`);
+  }
+
+  private reject(text: string): never {
+    const error = new TypeError(text);
+    this.loop.fail(error);
+    throw error;
+  }
+
+  private send(to: string | NodeRef, message: string, body?: unknown): void {
+    if (!this.loop.admits(`sends ${message}`, body)) return;
+    const { world, index: from } = this.node;
+    const { index } = this.target(to, 'send');
+    const number = world.messages.of(this.messageName(message, 'send'));
+    world.traffic?.sent(from, index);
+    world.network.send(from, index, EventKind.message, number, copyMessage(this.loop, body), DEFAULT_SIZE_BYTES);
+  }
+
+  private call(
+    to: string | NodeRef,
+    message: string,
+    body?: unknown,
+    timeout: Duration = CALL_TIMEOUT,
+  ): Promise<unknown> {
+    const { loop } = this;
+    if (!loop.admits(`calls ${message}`, body)) return NEVER_SETTLES();
+    const { ref } = this.target(to, 'call');
+    return loop.wait(
+      createCall(this.node, ref, this.messageName(message, 'call'), copyMessage(loop, body), { timeout }),
+    );
+  }
+
+  private connect(to: string | NodeRef): Promise<Connection> {
+    if (!this.loop.admits('connects', to)) return NEVER_SETTLES();
+    const peer = this.target(to, 'connect');
+    if (asyncTraitsOf(peer) === undefined)
+      this.reject(`node.connect needs an async node: use node.call for ${peer.id}`);
+    return this.connections.connect(peer);
+  }
+
+  private listen(listener: Listener): void {
+    if (!isObject(listener)) checkFunction(listener, 'the handler of node.listen');
+    if (!this.loop.admits('listens')) return;
+    this.listener = listener;
+    this.listenSite = this.loop.site();
+    for (const gate of this.waiting.splice(0)) this.node.world.later(this.node, () => gate.succeed(undefined));
+  }
+
+  /** Handles a message, and returns its reply. It is a flow, so that a crash resets the call. */
+  *receive(message: string, body: unknown): Flow<unknown> {
+    const { loop, node } = this;
+    const { world } = node;
+    if (body instanceof ConnectionSegment) return loop.run(() => this.connections.receive(body));
+    const sender = world.nodes[world.sender] as Node;
+    if (this.listener === undefined) {
+      const gate = new Pending();
+      this.waiting.push(gate);
+      yield* gate;
+    }
+    const handler = this.handlerOf(message, sender);
+    const reply = new Pending();
+    const answer = (value: unknown): void => {
+      if (!loop.admits(`replies to ${message}`, value)) return;
+      const copy = copyMessage(loop, value);
+      world.later(node, () => reply.succeed(copy));
+    };
+    const fail = (error: unknown): void =>
+      error instanceof CallError ? world.later(node, () => reply.fail(toCallError(error))) : loop.fail(error);
+    world.guards.asyncObserver?.resumed?.(node, this.listenSite);
+    loop.run(() => void new Promise((resolve) => resolve(handler(body, sender.id))).then(answer, fail));
+    return yield* reply;
+  }
+
+  private handlerOf(message: string, sender: Node): Handler {
+    const listener = this.listener as Listener;
+    const own = typeof listener === 'object' && !(message in Object.prototype) ? listener[message] : undefined;
+    if (typeof own === 'function') return own.bind(listener);
+    // As with an actor, a node that responds passes the health checks of the library's models.
+    if (message === 'health' && sender.guard === undefined) return () => ({ ok: true });
+    if (typeof listener === 'function') return (body, from) => listener(message, body, from);
+    const text = `${this.node.id} (${this.node.role}) has no handler for message ${message} from ${sender.id}`;
+    throw new SimulationError('handler', `${text}. Add it to node.listen${hint(message, Object.keys(listener))}`);
+  }
+
+  private async operation<T>(invocation: Invocation, work: () => T | PromiseLike<T>): Promise<T> {
+    const { loop, node, busySessions } = this;
+    if (typeof invocation?.f !== 'string' || typeof work !== 'function')
+      this.reject("node.operation expects an invocation and a function, as in ({ f: 'read', key: 'x' }, () => …)");
+    if (!loop.admits('invokes', invocation)) return NEVER_SETTLES();
+    let session = 1;
+    while (busySessions.has(session)) session++;
+    let id: number;
+    try {
+      id = node.world.invoke(node, copyMessage(loop, invocation), session === 1 ? undefined : String(session));
+    } catch (error) {
+      // The shrinker has removed the operation, so its client stops here.
+      if (error instanceof OperationWithheld) return NEVER_SETTLES();
+      throw error;
+    }
+    busySessions.add(session);
+    try {
+      const output = await work();
+      if (loop.admits('completes', output)) node.world.complete(node, id, 'ok', copyMessage(loop, output), undefined);
+      return output;
+    } catch (error) {
+      const outcome = error instanceof CallError && error.definite ? 'fail' : 'info';
+      if (loop.admits('fails'))
+        node.world.complete(node, id, outcome, error instanceof CallError ? error.code : String(error), undefined);
+      throw error;
+    } finally {
+      busySessions.delete(session);
+    }
+  }
+}

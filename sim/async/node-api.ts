@@ -1,0 +1,118 @@
+/** The types of the API that the function of an async node receives. */
+import type { Duration } from '../base/time.ts';
+import type { Invocation } from '../history/history.ts';
+import type { MessageOf, NodeRef, Payload, Reply } from '../world/actor.ts';
+import type { CallError } from '../world/call-error.ts';
+
+// oxlint-disable-next-line no-explicit-any -- Messages need not be typed, and `unknown` would need a cast at each use.
+export type Untyped = any;
+
+/** The protocol of nodes that may send and receive any message. */
+export type AnyProtocol = Record<string, (body: Untyped) => Untyped>;
+
+/** The handlers of a protocol's messages. `from` is the sender's name. */
+export type AsyncHandlers<P> = {
+  readonly [M in keyof P]?: (body: Payload<P, M>, from: string) => Reply<P, M> | PromiseLike<Reply<P, M>>;
+};
+
+/** The keys that `storage.list` returns. They are ordered as by `<`. */
+export interface KeyRange {
+  /**
+   * The text with which each key begins.
+   * @defaultValue Any key.
+   */
+  readonly prefix?: string;
+  /**
+   * The first key, inclusive.
+   * @defaultValue No lower bound.
+   */
+  readonly start?: string;
+  /**
+   * The key before which the range ends.
+   * @defaultValue No upper bound.
+   */
+  readonly end?: string;
+  /**
+   * Whether the last key comes first.
+   * @defaultValue `false`
+   */
+  readonly reverse?: boolean;
+  /**
+   * The maximum number of entries.
+   * @defaultValue No limit.
+   */
+  readonly limit?: number;
+}
+
+/**
+ * A key-value store on the node's disk. A change is atomic, and durable when its promise resolves: a crash before that may lose
+ * it. A read sees all earlier changes, and waits until those that it returns are durable. Values are copied, as by `structuredClone`.
+ */
+export interface NodeStorage {
+  /** Returns the value of `key`, or undefined. */
+  get<T = Untyped>(key: string): Promise<T>;
+  /** Stores a value. It rejects with a `CallError` if the disk is full or its fsync fails. */
+  put(key: string, value: unknown): Promise<void>;
+  /** Removes a key, if it exists. */
+  delete(key: string): Promise<void>;
+  /** Returns the entries of a range, in the order of their keys. */
+  list<T = Untyped>(range?: KeyRange): Promise<[key: string, value: T][]>;
+}
+
+/** One end of a connection, which delivers messages in order and without gaps until it closes. It is an `EventEmitter`. */
+export interface Connection<T = Untyped> {
+  /** The name of the node at the other end. */
+  readonly peer: string;
+  /** False once this end has called `close`, or has learned that the connection is closed. */
+  readonly isOpen: boolean;
+  /** Sends a copy of `message`. A connection that is not open discards it. */
+  send(message: T): void;
+  /** Closes the connection. The peer first receives the messages that were sent. */
+  close(): void;
+  /** Messages wait until there is a listener. */
+  on(event: 'message', listener: (message: T) => void): this;
+  /** `close` is emitted once. `error` is present if the connection broke, and messages may then have been lost. */
+  on(event: 'close', listener: (error?: Error & CallError) => void): this;
+  once: this['on'];
+  off: this['on'];
+}
+
+/** An async node's view of the world. `S` is the state that it shows, and `P` is the protocol of its role. */
+export interface AsyncNode<S = Untyped, P = AnyProtocol> {
+  /** The node's name. */
+  readonly id: string;
+  /** The other nodes of the same `asyncNodes` call. */
+  readonly peers: readonly string[];
+  /** Sends a one-way message to any node, by name or by reference. */
+  send<M extends MessageOf<P>>(to: string, message: M, body?: Payload<P, M>): void;
+  send<Q, M extends MessageOf<Q>>(to: NodeRef<Q>, message: M, body?: Payload<Q, M>): void;
+  /**
+   * Sends a request, and returns the reply. It rejects with an `Error` that is also a `CallError`, by default after 500 ms
+   * without a reply. As elsewhere, a numeric `timeout` is in µs: write `'2s'`.
+   */
+  call<M extends MessageOf<P>>(to: string, message: M, body?: Payload<P, M>, timeout?: Duration): Promise<Reply<P, M>>;
+  call<Q, M extends MessageOf<Q>>(
+    to: NodeRef<Q>,
+    message: M,
+    body?: Payload<Q, M>,
+    timeout?: Duration,
+  ): Promise<Reply<Q, M>>;
+  /**
+   * Handles messages and requests, with one function or one for each message. Until then, they wait. A handler's result is the
+   * reply. To answer with an error, it throws `reject(code)`. Any other exception fails the run.
+   */
+  listen(handler: ((message: MessageOf<P>, body: Untyped, from: string) => unknown) | AsyncHandlers<P>): void;
+  /** Opens a connection to another async node. It rejects with a `CallError` if that is down, or unreachable for 15 s. */
+  connect<T = Untyped>(to: string | NodeRef): Promise<Connection<T>>;
+  /** Handles the connections that other nodes open. Until then, they wait. */
+  accept<T = Untyped>(handler: (connection: Connection<T>) => unknown): void;
+  /** The only data that survives a crash. */
+  readonly storage: NodeStorage;
+  /** `state` is called after each turn of the event loop. Checks and reports see its result, and until then `{}`. */
+  show(state: () => S): void;
+  /**
+   * Records `work` in the history, for checks such as `linearizable`. If it rejects, so does the result. The outcome is then
+   * unknown, unless the error is a definite `CallError`.
+   */
+  operation<T>(invocation: Invocation, work: () => T | PromiseLike<T>): Promise<T>;
+}

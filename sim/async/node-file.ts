@@ -1,0 +1,174 @@
+/**
+ * Compiles a node's file and its imports into one function, which each boot calls. The node therefore has its own modules, and a
+ * crash loses their variables. A thread compiles each file once.
+ */
+import type * as Esbuild from 'esbuild';
+import { valueAt } from '../base/collections.ts';
+import { ConfigError } from '../base/errors.ts';
+import { callerFile, mapBundle } from '../base/source-line.ts';
+import { textDigest } from '../trace/digest.ts';
+import { withRealHost } from '../world/host-calls.ts';
+import { hasIo, withoutIo } from '../world/without-io.ts';
+import type { World } from '../world/world.ts';
+import { builtIn } from './host-process.ts';
+import type { AsyncNode } from './node-api.ts';
+
+type Main = (node: AsyncNode, config: unknown) => unknown;
+type Evaluate = (module: { exports: unknown }, require: (id: string) => unknown) => void;
+
+interface Compiled {
+  /** Evaluates the modules, and returns the default export. */
+  readonly load: () => Main;
+  /** The digests of the project's files, by absolute path. */
+  readonly digests: ReadonlyMap<string, string>;
+}
+
+const compiled = new Map<string, Compiled>();
+let bundles = 0;
+
+/** Compiles the files that `build` needs again, and returns the paths of their sources. */
+export function recompiledBy(build: () => void): string[] {
+  compiled.clear();
+  build();
+  return [...compiled.values()].flatMap(({ digests }) => [...digests.keys()]);
+}
+
+/** The variables that differ between the files of a bundle, by the names that esbuild gives them. */
+const FILE_VARIABLES = {
+  __dirname: 'orrery$folder',
+  __filename: 'orrery$file',
+  'import.meta.dirname': 'orrery$folder',
+  'import.meta.filename': 'orrery$file',
+  'import.meta.url': 'orrery$url',
+};
+
+const ownRequire = (): NodeJS.Require => builtIn('node:module').createRequire(import.meta.url);
+
+function bundle(file: string): Esbuild.BuildResult<{ write: false; metafile: true }> {
+  const { dirname, resolve } = builtIn('node:path');
+  try {
+    return (ownRequire()('esbuild') as typeof Esbuild).buildSync({
+      absWorkingDir: dirname(file),
+      entryPoints: [file],
+      bundle: true,
+      write: false,
+      metafile: true,
+      format: 'cjs',
+      platform: 'node',
+      conditions: ['module-sync'],
+      target: 'node20',
+      external: ['orrery'],
+      define: FILE_VARIABLES,
+      sourcemap: 'external',
+      sourcesContent: false,
+      outfile: `${file}.js`,
+      logLevel: 'silent',
+    });
+  } catch (error) {
+    const [first] = (error as Partial<Esbuild.BuildFailure>).errors ?? [];
+    if (first === undefined) throw error;
+    const at = first.location;
+    const place = at === null ? file : `${resolve(dirname(file), at.file)}:${at.line}:${at.column + 1}`;
+    const problem = first.text.startsWith('Top-level await') ? "move the await into the node's function" : first.text;
+    throw new ConfigError(
+      'asyncNodes.main',
+      builtIn('node:path').basename(file),
+      `a file that compiles. ${place}: ${problem}`,
+    );
+  }
+}
+
+/** esbuild starts the code of each file with a comment that names it. No line moves. */
+function withFileVariables(code: string, folder: string, inputs: object): string {
+  const { dirname, resolve } = builtIn('node:path');
+  let file = '';
+  const valueOf = (_: string, part: string): string => {
+    const path = resolve(folder, file);
+    return JSON.stringify(
+      part === 'url' ? builtIn('node:url').pathToFileURL(path).href : part === 'file' ? path : dirname(path),
+    );
+  };
+  const lines = code.split('\n').map((line) => {
+    if (line.startsWith('// ') && Object.hasOwn(inputs, line.slice(3))) file = line.slice(3);
+    return line.replaceAll(/orrery\$(folder|file|url)/g, valueOf);
+  });
+  return lines.join('\n').replace(/^#!.*/, '');
+}
+
+/** A package may read its own data, such as a WebAssembly binary. */
+const READERS = ['readFileSync', 'readdirSync', 'existsSync', 'statSync', 'realpathSync'] as const;
+
+/** Returns the `require` of a bundle, for Node's modules, Orrery, and names that the code computes. */
+function requireOf(file: string): (id: string) => unknown {
+  const modules = new Map<string, unknown>();
+  const load = (id: string): unknown => {
+    const { isBuiltin, createRequire } = builtIn('node:module');
+    if (/^orrery(\/|$)/.test(id)) return ownRequire()(id);
+    if (!isBuiltin(id)) return createRequire(file)(id);
+    const name = id.replace(/^node:/, '');
+    // Under Jest, this is the test's own `process`.
+    if (!hasIo(name)) return process.getBuiltinModule(id);
+    const readers = name === 'fs' ? READERS.map((reader) => [reader, builtIn('node:fs')[reader]]) : [];
+    return { ...withoutIo(name), ...Object.fromEntries(readers) };
+  };
+  return (id) => valueAt(modules, id, () => withRealHost(() => load(id)));
+}
+
+function compile(file: string): Compiled {
+  const { basename, dirname, resolve } = builtIn('node:path');
+  const { outputFiles, metafile } = bundle(file);
+  const [map, code] = outputFiles.map(({ text }) => text) as [string, string];
+  const name = `bundle:${++bundles}`;
+  const sourceMap = new (builtIn('node:module').SourceMap)(JSON.parse(map));
+  mapBundle(name, (line, column) => {
+    const entry = sourceMap.findEntry(line - 1, column - 1);
+    return 'originalSource' in entry ? { file: `/${entry.originalSource}`, line: entry.originalLine + 1 } : undefined;
+  });
+  const body = withFileVariables(code, dirname(file), metafile.inputs);
+  // An indirect `eval` uses the globals of this module, which under Jest are the test's.
+  // oxlint-disable-next-line no-eval -- `node:vm` would use the globals of the main realm.
+  const evaluate = (0, eval)(`(function (module, require) {${body}\n})\n//# sourceURL=${name}`) as Evaluate;
+  const require = requireOf(file);
+  const own = Object.keys(metafile.inputs).filter((path) => !/node_modules|^\(disabled\)|^</.test(path));
+  const paths = own.map((path) => resolve(dirname(file), path));
+  const digests = new Map(paths.map((path) => [path, textDigest(builtIn('node:fs').readFileSync(path, 'utf8'))]));
+  const load = (): Main => {
+    const module = { exports: {} };
+    evaluate(module, require);
+    const main: unknown = Reflect.get(module.exports, 'default') ?? module.exports;
+    if (typeof main === 'function') return main as Main;
+    throw new TypeError(
+      `${basename(file)} needs a function as its default export: export default async (node) => { … }`,
+    );
+  };
+  return { load, digests };
+}
+
+function locate(main: unknown, folder: string): string {
+  const text = typeof main === 'string' ? main : (main as { readonly href?: unknown } | null)?.href;
+  if (typeof text !== 'string')
+    throw new ConfigError('asyncNodes.main', main, "the path of a file, such as './peer.ts'");
+  return text.startsWith('file:')
+    ? builtIn('node:url').fileURLToPath(text)
+    : builtIn('node:path').resolve(folder, text);
+}
+
+/** As in an import, the extension is optional, and `.js` may mean `.ts`. */
+function existing(path: string, main: unknown): string {
+  const { statSync } = builtIn('node:fs');
+  const candidates = [path, path.replace(/\.([cm]?)js$/, '.$1ts'), `${path}.ts`, `${path}.js`];
+  const found = candidates.find((one) => statSync(one, { throwIfNoEntry: false })?.isFile());
+  if (found === undefined) throw new ConfigError('asyncNodes.main', main, `an existing file, and there is no ${path}`);
+  return found;
+}
+
+/** Returns the function that evaluates the file. A relative path starts at the file that has called `asyncNodes`. */
+export function mainOfFile(world: World, main: unknown): () => Main {
+  const { dirname, relative, resolve } = builtIn('node:path');
+  const caller = callerFile(new Error('a call of asyncNodes'));
+  const folder = caller === undefined ? resolve('.') : dirname(locate(caller, '.'));
+  const path = locate(main, folder);
+  const { load, digests } = valueAt(compiled, path, () => withRealHost(() => compile(existing(path, main))));
+  for (const [file, digest] of digests) world.uses.set(relative(folder, file).replaceAll('\\', '/'), digest);
+  return load;
+}

@@ -1,0 +1,130 @@
+/**
+ * Detects state of async nodes that outlives a run, such as a module's variable. It also survives a crash, and can therefore
+ * hide a bug. A run is repeated at once, and the nodes must do the same in both.
+ *
+ * The first run of a scenario is the only one that sees such state unchanged, and a later one may be the first to change it after
+ * a fault. So the runs with the numbers 1, 2, 4, 8 and so on are repeated.
+ */
+import { valueAt } from '../base/collections.ts';
+import { SimulationError } from '../base/errors.ts';
+import { truncate } from '../base/text.ts';
+import { instantText } from '../base/time.ts';
+import { stateFields } from '../trace/state-fields.ts';
+import { asyncTraitsOf, type AsyncObserver } from '../world/event-loop.ts';
+import type { Node } from '../world/node.ts';
+import type { World } from '../world/world.ts';
+import { uncounted } from './counting-runs.ts';
+import type { RunResult } from './result.ts';
+import type { Scenario } from './scenario.ts';
+
+/** It is a mistake in the scenario, and no finding. */
+export class LastingStateError extends SimulationError {}
+
+const MOST_ACTIONS = 20_000;
+const LONGEST_TEXT = 160;
+
+interface Usage {
+  runs: number;
+  isWatched: boolean;
+}
+
+/** Tools copy a scenario to wrap its `build`, so the key is a function that all copies have. */
+const usages = new WeakMap<Scenario['duration'], Usage>();
+const usageOf = ({ duration }: Scenario): Usage => valueAt(usages, duration, () => ({ runs: 0, isWatched: false }));
+
+/**
+ * Makes the scenario's runs look for lasting state, and returns whether it has not run yet. Without it, a run is repeated only if
+ * it passes after a reboot, so that a test's spies are usually called once.
+ */
+export function watchLastingState(scenario: Scenario): boolean {
+  const usage = usageOf(scenario);
+  if (!usage.isWatched) Object.assign(usage, { runs: 0, isWatched: true });
+  return usage.runs === 0;
+}
+
+/** What the async nodes of one run have done. */
+export class ActionLog implements AsyncObserver {
+  readonly entries: { readonly node: Node; readonly text: string }[] = [];
+
+  acted(node: Node, action: string, data: unknown): void {
+    if (this.entries.length >= MOST_ACTIONS) return;
+    const { guards, now } = node.world;
+    guards.isObserving = true;
+    const fields = data === undefined ? [] : stateFields('', data);
+    guards.isObserving = false;
+    const values = fields.map(([path, value]) => (path === '' ? value : `${path.replace(/^\./, '')} = ${value}`));
+    this.entries.push({ node, text: `${action} ${values.join(', ')} at ${instantText(now)}`.replace('  ', ' ') });
+  }
+
+  /** Adds the final states. */
+  end({ nodes, guards }: World): void {
+    guards.isObserving = true;
+    for (const node of nodes.filter(({ eventLoop }) => eventLoop !== undefined))
+      for (const [path, value] of stateFields('state', node.state))
+        this.entries.push({ node, text: `ends with ${path} = ${value}` });
+    guards.isObserving = false;
+  }
+}
+
+/** Called after `build`. Returns the log of a run that may be repeated. */
+export function beginActionLog(scenario: Scenario, { guards }: World, hasFaults: boolean): ActionLog | undefined {
+  if (!guards.hasAsyncNodes || guards.asyncObserver !== undefined) return undefined;
+  const usage = usageOf(scenario);
+  if (!usage.isWatched && !hasFaults) return undefined;
+  const number = ++usage.runs;
+  return (number & (number - 1)) === 0 ? (guards.asyncObserver = new ActionLog()) : undefined;
+}
+
+const passesAfterReboot = ({ nodes, guards }: World, { status, operations }: RunResult): boolean =>
+  status === 'held' &&
+  nodes.some(({ eventLoop, processes }) => eventLoop !== undefined && processes > 1) &&
+  (operations.length > 0 || guards.host?.lastRead !== undefined);
+
+/**
+ * Repeats a finished run, if it needs that.
+ * @throws LastingStateError if the nodes behave differently.
+ */
+export function rejectLastingState(
+  scenario: Scenario,
+  first: { readonly world: World; readonly log: ActionLog; readonly result: RunResult },
+  repeat: (scenario: Scenario) => unknown,
+): void {
+  if (!usageOf(scenario).isWatched && !passesAfterReboot(first.world, first.result)) return;
+  const second = new ActionLog();
+  let failure: unknown;
+  const build: Scenario['build'] = (context) => {
+    const world = context.world as World;
+    world.guards.asyncObserver = second;
+    world.cleanUps.push(() => second.end(world));
+    return scenario.build(context);
+  };
+  try {
+    repeat(uncounted({ ...scenario, build }));
+  } catch (error) {
+    failure = error;
+  }
+  const difference = differenceOf(first.log.entries, second.entries, failure);
+  if (difference !== undefined) throw difference;
+}
+
+function differenceOf(first: ActionLog['entries'], second: ActionLog['entries'], failure: unknown): Error | undefined {
+  let i = 0;
+  while (i < first.length && first[i]?.text === second[i]?.text && first[i]?.node.id === second[i]?.node.id) i++;
+  const node = (first[i] ?? second[i])?.node;
+  if (node === undefined) return undefined;
+  const [one, other] = [first[i], second[i]].map((entry) =>
+    entry === undefined
+      ? 'nothing more happens'
+      : `${entry.node.id} ${truncate(entry.text, LONGEST_TEXT, LONGEST_TEXT)}`,
+  );
+  const remedy = asyncTraitsOf(node)?.isInline
+    ? `Move the node's code to its own file, which is evaluated for each node at each boot: asyncNodes(world, '${node.role}', ids, { main: './${node.role}.ts' })`
+    : "Look for a property of globalThis or of one of Node's modules, or a variable of the scenario's file";
+  const sentences = [
+    `state outlives a run, such as a module's variable, so it would also survive a crash`,
+    `In one run, ${one}`,
+    `In the next with the same seed, ${other}${failure instanceof Error ? ` (${failure.message})` : ''}`,
+    remedy,
+  ];
+  return new LastingStateError('determinism', sentences.join('. '));
+}

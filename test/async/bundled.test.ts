@@ -1,0 +1,33 @@
+/** The bundled scenarios with async nodes. */
+import { describe, expect, test } from '@jest/globals';
+import { asyncGroups } from '../../cli/load/bundled-scenarios.ts';
+import { explore, inOwnTurn, profileNamed, run } from '../../sim/index.ts';
+
+const DIGESTS = {
+  'async-election': 'fd5a46eb1d06cdd8',
+  'async-election-term-check': '81dd195db684abf3',
+  'async-limiter': 'fb7b3fedc4c49cf2',
+  'async-limiter-atomic': '617d877c7fd7fe2f',
+};
+
+describe.each(asyncGroups.flat())('$name', (scenario) => {
+  test.each([false, true])('has the expected outcome and its digest, with recording %s', async (record) => {
+    const result = await inOwnTurn(() => run(scenario, { seed: scenario.seed, record }));
+    expect(result).toMatchObject({ expectation: { met: true }, warnings: [], digest: DIGESTS[scenario.name] });
+    expect(result.faults.filter(({ effects }) => effects === 0)).toEqual([]);
+  });
+});
+
+test.each(asyncGroups.map(([broken, fixed]) => ({ broken, fixed })))(
+  'a search fails $broken.name, and passes its fix @slow',
+  async ({ broken, fixed }) => {
+    const findings = (scenario, count) =>
+      inOwnTurn(() =>
+        [...explore(scenario, { seed: '1', count, profile: profileNamed('mixed'), bail: true })].filter(
+          (event) => 'finding' in event,
+        ),
+      );
+    expect(await findings(broken, 1000)).toHaveLength(1);
+    expect(await findings(fixed, 150)).toEqual([]);
+  },
+);

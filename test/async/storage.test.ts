@@ -1,0 +1,137 @@
+/** Crashes, and the storage that survives them. */
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { crash, diskFull, fsyncFail, kill, nemesisOf, tornWrite } from '../../sim/index.ts';
+import { notesOf, now, scenarioOf, sleep } from './play.ts';
+
+const reboot = (at = '1s') => crash({ node: 'a', at, for: '100ms' });
+
+test.each([crash, kill])('%p runs no continuation, timer or finally block, and keeps the storage', async (fault) => {
+  const main = async ({ storage, call, listen }, note) => {
+    const boot = ((await storage.get('boots')) ?? 0) + 1;
+    await storage.put('boots', boot);
+    listen(() => sleep(1400));
+    setTimeout(note, 1400, `timer ${boot}`);
+    try {
+      await call('a', 'slow', 0, '2s');
+      note(`reply ${boot}`);
+    } finally {
+      note(`finally ${boot}`);
+    }
+  };
+  const faults = [fault({ node: 'a', at: '1s', for: '100ms' })];
+  expect(await notesOf(main, { faults })).toEqual(['timer 2', 'reply 2', 'finally 2']);
+});
+
+const keys = fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 3 });
+const ranges = fc.record(
+  { prefix: keys, start: keys, end: keys, reverse: fc.boolean(), limit: fc.nat(3) },
+  { requiredKeys: [], noNullPrototype: true },
+);
+const commands = fc.oneof(
+  { weight: 3, arbitrary: fc.tuple(fc.constant('put'), keys, fc.jsonValue({ maxDepth: 1 })) },
+  fc.tuple(fc.constantFrom('delete', 'get'), keys),
+  fc.tuple(fc.constant('list'), ranges),
+);
+
+function referenceOf(map = new Map()) {
+  return {
+    put: (key, value) => void map.set(key, value),
+    delete: (key) => void map.delete(key),
+    get: (key) => map.get(key),
+    list({ prefix = '', start = '', end, reverse, limit } = {}) {
+      const inRange = ([key]) => key.startsWith(prefix) && key >= start && (end === undefined || key < end);
+      const entries = [...map].filter(inRange).sort(([a], [b]) => (a < b ? -1 : 1));
+      return (reverse ? entries.reverse() : entries).slice(0, limit);
+    },
+  };
+}
+
+test('storage behaves like a sorted map, also after a crash', () =>
+  fc.assert(
+    fc.asyncProperty(fc.array(commands, { maxLength: 30, size: 'max' }), async (all) => {
+      const main = async ({ storage }, note) => {
+        if (now() > 0) return note(await storage.list());
+        for (const [method, ...args] of all) note(await storage[method](...args));
+      };
+      const reference = referenceOf();
+      const expected = [...all.map(([method, ...args]) => reference[method](...args)), reference.list()];
+      expect(await notesOf(main, { faults: [reboot()] })).toEqual(expected);
+    }),
+  ));
+
+test('storage holds copies', async () => {
+  const main = async ({ storage }, note) => {
+    const list = [1];
+    await storage.put('list', list);
+    list.push(2);
+    (await storage.get('list')).push(3);
+    note(await storage.get('list'));
+  };
+  expect(await notesOf(main)).toEqual([[1]]);
+});
+
+test('a crash can lose a write that was not awaited, and leaves the old value whole', async () => {
+  const main = async ({ storage }, note) => {
+    if (now() > 0) return note(await storage.get('x'));
+    await storage.put('x', 'old');
+    await sleep(900 - now());
+    void storage.put('x', 'new');
+  };
+  const options = { disk: { fsync: { kind: 'constant', value: 200_000 } } };
+  const seen = new Set();
+  for (let seed = 0; seed < 20; seed++)
+    seen.add((await notesOf(main, { seed: `${seed}`, options, faults: [reboot()] }))[0]);
+  expect(seen).toEqual(new Set(['old', 'new']));
+});
+
+test('a read waits until what it returns is durable, and a read of another key does not', async () => {
+  const main = ({ storage }, note) => {
+    void storage.put('x', 1);
+    for (const key of ['x', 'y']) void storage.get(key).then((value) => note([key, value, now() >= 200]));
+    for (const prefix of ['x', 'y'])
+      void storage.list({ prefix }).then(({ length }) => note([prefix, length, now() >= 200]));
+  };
+  const notes = await notesOf(main, { options: { disk: { fsync: { kind: 'constant', value: 200_000 } } } });
+  expect(notes.map(String).sort()).toEqual(['x,1,true', 'x,1,true', 'y,,false', 'y,0,false']);
+});
+
+test('the writes after a torn one survive the next crash', async () => {
+  const main = async ({ storage }, note) => {
+    note(await storage.list());
+    await storage.put(`boot ${Math.floor(now() / 1000)}`, true);
+    if (now() < 1000) setTimeout(() => storage.put('torn', true), 900 - now());
+  };
+  const options = { disk: { fsync: { kind: 'constant', value: 200_000 } } };
+  const faults = [tornWrite({ node: 'a', at: '0s', for: '1500ms' }), reboot(), reboot('3s')];
+  expect((await notesOf(main, { options, faults })).at(-1).map(([key]) => key)).toEqual(['boot 0', 'boot 1']);
+});
+
+test.each([
+  [diskFull, 'disk-full', true],
+  [fsyncFail, 'fsync-failed', false],
+])('under %p, a write rejects, and retries let time pass', async (fault, code, definite) => {
+  const main = async ({ storage }, note) => {
+    await sleep(10);
+    const errors = new Set();
+    while (await storage.put('x', 1).catch((error) => errors.add(`${error.code} ${error.definite}`)));
+    note([...errors, now() >= 50]);
+  };
+  const faults = [fault({ node: 'a', at: '0s', for: '50ms' })];
+  expect(await notesOf(main, { faults })).toEqual([[`${code} ${definite}`, true]]);
+});
+
+test.each([
+  [false, []],
+  [true, ['disk-full', 'fsync-fail']],
+])('with storageErrors: %s, a search generates the disk errors %j', (storageErrors, kinds) => {
+  const nemesis = nemesisOf(
+    scenarioOf(() => {}, { ids: ['a', 'b', 'c'], duration: '30s', options: { storageErrors } }),
+  );
+  const faults = nemesis.profiles.flatMap((profile) =>
+    Array.from({ length: 60 }, (_, k) => nemesis.draw(profile, '1', k)),
+  );
+  const generated = new Set(faults.flat().map(({ kind }) => kind));
+  expect(['disk-full', 'fsync-fail'].filter((kind) => generated.has(kind))).toEqual(kinds);
+  expect(generated).toContain('torn-write');
+});
