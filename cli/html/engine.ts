@@ -36,8 +36,9 @@ export default { ...[variants].flat().find(({ name }) => name === ${current}), n
   };
 }
 
-/** A script has this name only if it uses async nodes. A browser cannot run promise jobs on demand, as they require. */
-const ASYNC_RUNTIME = '_tickCallback';
+/** A browser cannot run promise jobs on demand, as async nodes require. */
+const hasAsyncNodes = ({ bundle, scenario }: LoadedScenario): boolean =>
+  bundle === undefined ? scenario.tags?.includes('async nodes') === true : /\basyncNodes\b/.test(bundle);
 
 const keyOf = (one: LoadedScenario): string => one.bundle ?? JSON.stringify(moduleOf(one));
 
@@ -71,6 +72,6 @@ export async function withPageEngines(loaded: readonly LoadedScenario[]): Promis
   ]);
   return loaded.map((one) => {
     const part = parts.get(keyOf(one));
-    return part === undefined || part.includes(ASYNC_RUNTIME) ? one : { ...one, pageScript: part };
+    return part === undefined || hasAsyncNodes(one) ? one : { ...one, pageScript: part };
   });
 }

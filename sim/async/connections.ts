@@ -119,7 +119,7 @@ class End {
   }
 
   /** Closes the end in a turn of its node. */
-  private end(error: CallError | undefined): void {
+  end(error: CallError | undefined): void {
     if (!this.forget()) return;
     this.announce(error);
   }
@@ -141,7 +141,7 @@ class End {
   /** Ends the connection without a message to the peer, and tells the node after `delay`. */
   breakLater(why: string, delay: number): void {
     const loop = this.owner?.loop;
-    if (loop === undefined || this.isClosed || loop !== this.node.eventLoop) return;
+    if (loop === undefined || this.isClosed || !loop.isAlive) return;
     if (delay === 0) this.forget();
     loop.begin(new Delay(delay), () => {
       if (delay > 0 && !this.forget()) return;
@@ -207,8 +207,15 @@ export class Connections {
     const end = this.own(new End(loop.node, to));
     const site = loop.site();
     end.send('connect');
+    // The request may arrive while the answer is lost.
+    const timeout = new Delay(RESET_AFTER);
+    loop.begin(timeout, () => end.end(connectionReset(`the connection to ${to.id} timed out`)));
     return new Promise((resolve, reject) => {
-      end.opened = (error) => (error ? reject(toError(error, site)) : resolve(end.connection(loop)));
+      end.opened = (error) => {
+        timeout.cancel();
+        if (error) reject(toError(error, site));
+        else resolve(end.connection(loop));
+      };
     });
   }
 

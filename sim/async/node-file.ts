@@ -57,6 +57,8 @@ function bundle(file: string): Esbuild.BuildResult<{ write: false; metafile: tru
       platform: 'node',
       conditions: ['module-sync'],
       target: 'node20',
+      // Evaluated code has no loader for `import()`, so that becomes a promise of `require`.
+      supported: { 'dynamic-import': false },
       external: ['orrery'],
       define: FILE_VARIABLES,
       sourcemap: 'external',
@@ -96,7 +98,19 @@ function withFileVariables(code: string, folder: string, inputs: object): string
 }
 
 /** A package may read its own data, such as a WebAssembly binary. */
-const READERS = ['readFileSync', 'readdirSync', 'existsSync', 'statSync', 'realpathSync'] as const;
+const READERS = /^(readFile|readdir|readlink|read|exists|access|[fl]?stat|realpath|close)Sync$/;
+
+function fileReaders(): object {
+  const fs = builtIn('node:fs');
+  // During a run, `openSync` is replaced by a function that opens a file only for reading.
+  const openSync: typeof fs.openSync = (...args) => fs.openSync(...args);
+  const close = (descriptor: number, done?: (error: null) => void): void => {
+    fs.closeSync(descriptor);
+    if (done !== undefined) process.nextTick(done, null);
+  };
+  const readers = Object.keys(fs).filter((name) => READERS.test(name));
+  return { ...Object.fromEntries(readers.map((name) => [name, Reflect.get(fs, name)])), openSync, close };
+}
 
 /** Returns the `require` of a bundle, for Node's modules, Orrery, and names that the code computes. */
 function requireOf(file: string): (id: string) => unknown {
@@ -108,8 +122,7 @@ function requireOf(file: string): (id: string) => unknown {
     const name = id.replace(/^node:/, '');
     // Under Jest, this is the test's own `process`.
     if (!hasIo(name)) return process.getBuiltinModule(id);
-    const readers = name === 'fs' ? READERS.map((reader) => [reader, builtIn('node:fs')[reader]]) : [];
-    return { ...withoutIo(name), ...Object.fromEntries(readers) };
+    return { ...withoutIo(name), ...(name === 'fs' && fileReaders()) };
   };
   return (id) => valueAt(modules, id, () => withRealHost(() => load(id)));
 }

@@ -62,18 +62,25 @@ export class NodeLoop implements EventLoop {
   /** The function that `show` has received. */
   stateOf: (() => unknown) | undefined = undefined;
   resetConnections: EventLoop['resetConnections'] = () => 0;
+  private readonly life: number;
   private readonly realWork: RealWork;
   private failure: { readonly error: unknown } | undefined = undefined;
 
   constructor(node: Node) {
     this.node = node;
+    this.life = node.life;
     this.host = node.world.guards.host as SimulatedHost;
     this.realWork = new RealWork(this.host);
   }
 
-  /** Runs a callback of the node in a turn. */
+  /** False from the first instant of the crash, while the engine still gives up the node's messages. */
+  get isAlive(): boolean {
+    return this.node.life === this.life;
+  }
+
+  /** Runs a callback of the node in a turn, unless the incarnation has ended. */
   run(callback: () => void): void {
-    this.host.runOn(this.node, callback);
+    if (this.isAlive) this.host.runOn(this.node, callback);
   }
 
   turn(callback: () => void): void {

@@ -3,6 +3,7 @@
  * timers moves to the node's clock, which serves `node:timers/promises` and the functions that a library has saved.
  */
 import { valueAt } from '../base/collections.ts';
+import { callerPackage } from '../base/source-line.ts';
 import { interceptAlso } from '../world/host-calls.ts';
 import type { Owner, Replacement } from '../world/host-functions.ts';
 import { startTimer } from '../world/host-timers.ts';
@@ -14,7 +15,9 @@ const REMEDY =
 const COMPUTES = 'use its synchronous form, such as createHash, pbkdf2Sync or gzipSync';
 
 export function ioError(name: string, site: Error, remedy = REMEDY): Error {
-  const error = new Error(`${name} is real I/O, which cannot finish during a run: ${remedy}`);
+  const caller = callerPackage(site);
+  const subject = caller === undefined ? name : `${name} in the package ${caller}`;
+  const error = new Error(`${subject} is real I/O, which cannot finish during a run: ${remedy}`);
   error.stack = stackOf(String(error), site);
   return error;
 }

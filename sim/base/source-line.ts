@@ -66,5 +66,9 @@ export const sourceLines = (site: Error | undefined, own: Error | undefined = si
 
 export const sourceLine = (site: Error | undefined): string | undefined => sourceLines(site)[0];
 
+/** Returns the name of the package whose code has called the engine where it created `site`, if it is a package's. */
+export const callerPackage = (site: Error): string | undefined =>
+  /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(foreignFrames(site, site, OWN_FOLDERS)[0]?.file ?? '')?.[1];
+
 /** Returns the path or URL of the file that has called the engine where it created `site`. */
 export const callerFile = (site: Error): string | undefined => foreignFrames(site, site, OWN_FOLDERS)[0]?.location;

@@ -92,10 +92,13 @@ export function rejectLastingState(
   if (!usageOf(scenario).isWatched && !passesAfterReboot(first.world, first.result)) return;
   const second = new ActionLog();
   let failure: unknown;
+  let builds = 0;
   const build: Scenario['build'] = (context) => {
     const world = context.world as World;
-    world.guards.asyncObserver = second;
-    world.cleanUps.push(() => second.end(world));
+    // A check may start further runs, such as one without faults.
+    const log = builds++ === 0 ? second : {};
+    world.guards.asyncObserver = log;
+    if (log === second) world.cleanUps.push(() => second.end(world));
     return scenario.build(context);
   };
   try {

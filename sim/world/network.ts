@@ -236,6 +236,7 @@ export class Network {
       queue.add(Math.min(NEVER - 1, queue.now + latency), kind, to, message, from, index, payload);
     } else {
       const envelope = { kind, message, payload, sizeBytes, index, cause: queue.currentCause };
+      if (stream !== undefined) this.refresh(stream);
       this.sendOver(stream ?? this.link(world.nodes[from] as Node, world.nodes[to] as Node), envelope);
     }
     queue.currentCause = before;

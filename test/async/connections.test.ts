@@ -1,7 +1,16 @@
 /** Connections keep their order, and break as streams do. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { connectionReset, crash, destroy, nemesisOf, partition, pause } from '../../sim/index.ts';
+import {
+  connectionReset,
+  crash,
+  destroy,
+  nemesisOf,
+  partition,
+  partitionOneWay,
+  pause,
+  stall,
+} from '../../sim/index.ts';
 import { notesOf, now, scenarioOf, sleep } from './play.ts';
 
 const ids = ['a', 'b'];
@@ -53,6 +62,16 @@ test('a node that has rebooted unnoticed resets the connection at its next messa
   expect(await chatUnder(...faults)).toEqual(['b gets 1 at 1 s', 'a closes at 2 s: reset']);
 });
 
+test('a node that crashes with a message unsent runs no handler, and its peer gets the reset', async () => {
+  const notes = await chatUnder(cut('1s'), crash({ node: 'a', at: '2100ms', for: '10ms' }));
+  expect(notes).toEqual(['b gets 1 at 1 s', 'b closes at 3 s: reset']);
+});
+
+test('a stall holds the next message, and only while it lasts', async () => {
+  const notes = await chatUnder(stall({ node: 'a', at: '1500ms', for: '2500ms' }));
+  expect(notes).toEqual(['b gets 1 at 1 s', 'b gets 2 at 4 s', 'b gets 3 at 4 s']);
+});
+
 test('a paused node learns of a reset when it resumes', async () => {
   const faults = [pause({ node: 'b', at: '1100ms', for: '3s' }), connectionReset({ from: 'a', to: 'b', at: '1200ms' })];
   expect((await chatUnder(...faults)).at(-1)).toBe('b closes at 4 s: reset');
@@ -79,6 +98,7 @@ test.each([
   ['is down', crash({ node: 'b', at: '0s' }), 0],
   ['is gone', destroy({ node: 'b', at: '0s' }), 15],
   ['is unreachable', partition({ groups: [['a'], ['b']], at: '0s' }), 15],
+  ['cannot answer', partitionOneWay({ from: 'b', to: 'a', at: '0s' }), 15],
 ])('connect rejects if the peer %s', async (_, fault, time) => {
   const main = async (node, note) => {
     if (node.id === 'a') await sleep(10).then(() => node.connect('b').catch(({ code }) => note([code, second()])));

@@ -3,10 +3,21 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { always, asyncNodes, crash, explore, inOwnTurn, profileNamed, run } from '../../sim/index.ts';
+import {
+  always,
+  asyncNodes,
+  crash,
+  defineScenario,
+  explore,
+  holds,
+  inOwnTurn,
+  profileNamed,
+  run,
+} from '../../sim/index.ts';
+import { watchLastingState } from '../../sim/run/lasting-state.ts';
 import { faultSchedules } from '../../testing/index.ts';
 import { temporaryFolders } from '../support/folders.ts';
-import { play, scenarioOf } from './play.ts';
+import { play, scenarioOf, sleep } from './play.ts';
 
 const newFolder = temporaryFolders('node-files');
 const faults = [crash({ node: 'a', at: '1s', for: '100ms' })];
@@ -82,6 +93,24 @@ test.each([
   expect((await play(fileOf(text))).error).toMatch(message);
 });
 
+test('a file can import on demand, and a package can read a file through a descriptor', async () => {
+  const text = `export default async () => {
+    const modules = await Promise.all([import('node:path'), import('./ids.ts'), import('package')]);
+    console.log(modules[0].basename('a/b'), modules[1].nextId(), modules[2].default);
+  };`;
+  const reader = `const fs = require('fs'), file = fs.openSync(__filename, 'r');
+    module.exports = fs.readSync(file, Buffer.alloc(3));
+    fs.close(file, () => {});`;
+  const { output } = await play(fileOf(text, { ...IDS, 'node_modules/package/index.js': reader }), { faults });
+  expect(output.lines.map(({ text: line }) => line)).toEqual(['b 1 3', 'b 1 3']);
+});
+
+test('a package that opens a file for writing is named', async () => {
+  const writer = { 'node_modules/package/index.js': `require('fs').openSync(__dirname + '/log', 'w');` };
+  const { error } = await play(fileOf(`import 'package'; export default () => {};`, writer));
+  expect(error).toMatch(/fs\.openSync\(\) in the package package is real I/);
+});
+
 test('a file without a default export is an error', async () => {
   expect((await play(fileOf('export const main = () => {};'))).error).toMatch(/peer\.ts needs .* default export/);
 });
@@ -105,7 +134,28 @@ test('a pass after a reboot is an error if an inline function has state that out
   await expect(play(inline(), { ...UNIQUE_IDS, faults })).rejects.toThrow(OUTLIVES);
 });
 
-test('so is state on globalThis in a file', async () => {
+test('the runs that a check starts are no lasting state', async () => {
+  const main = async (node) => {
+    node.listen(() => 1);
+    while (node.id === 'b') {
+      await sleep(100);
+      await node.operation({ f: 'add' }, () => node.call('a', 'add').catch(() => new Promise(() => {})));
+    }
+  };
+  const scenario = defineScenario({
+    name: 'stuck',
+    question: 'Does the client recover?',
+    duration: '12s',
+    build: ({ world }) => void asyncNodes(world, 'peer', ['a', 'b'], main),
+    checks: () => [],
+    expect: holds(),
+  });
+  watchLastingState(scenario);
+  const result = await inOwnTurn(() => run(scenario, { faults: [crash({ node: 'a', at: '2s', for: '500ms' })] }));
+  expect(result.status).toBe('violated');
+});
+
+test('state on globalThis outlives the run of a file too', async () => {
   const main = fileOf(`const key = Symbol.for('test.next');
     export default (node) => void setInterval(() => node.send('sink', 'id', (globalThis[key] = (globalThis[key] ?? 0) + 1)), 200);`);
   await expect(play(main, { ...UNIQUE_IDS, faults })).rejects.toThrow(/state outlives a run.*globalThis/);

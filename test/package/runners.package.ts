@@ -158,7 +158,7 @@ test.each([
   const words = name === 'node' ? [process.execPath, first, ...args] : [bin(first), ...args, '--testTimeout=300000'];
   const { output } = runTests(folder, ...words);
   expect(output).toMatch(/# pass 2\n# fail 1\n|Tests:? +1 failed\W+2 passed/);
-  expect(output).toMatch(/unhandled rejection[^]*Steps:[^]*peer\.mjs:7/i);
+  expect(output).toMatch(/UnhandledRejection[^]*Steps:[^]*peer\.mjs:7/);
   expect(output).not.toContain('Unhandled Errors');
 });
 
