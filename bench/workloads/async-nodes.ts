@@ -8,17 +8,17 @@ import { election, IDS } from '../election/checks.ts';
 import peer from '../election/peer.ts';
 
 /** The schedules of each form's search. */
-const FORMS = { inline: 2_000, file: 2_000, actors: 2_000, program: 200 } as const;
+const FORMS = { inline: 1_000, file: 1_000, actors: 1_000, program: 200 } as const;
 const TARGETS = { actors: 1 / 3, program: 5 } as const;
 const MEMORY = { from: 1_000, to: 10_000, mostMiB: 2 } as const;
 
 type Form = keyof typeof FORMS;
 
-/** Returns the schedules per processor second of a whole command. */
+/** Returns the schedules per second of a whole command. Its CPU time would omit the second process in which programs run. */
 function rateOf(form: Form, size: number): number {
   const schedules = Math.round(FORMS[form] * size);
   const flags = ['--seed=1', '--jobs=1', '--strategy=random', `--schedules=${schedules}`];
-  return schedules / usageOf(['search', inPackage(`bench/election/${form}.ts`), ...flags]).cpu;
+  return schedules / usageOf(['search', inPackage(`bench/election/${form}.ts`), ...flags]).wall;
 }
 
 const speed: Row = {
