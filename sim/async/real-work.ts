@@ -41,8 +41,9 @@ interface Resource {
 type Callback = (...args: unknown[]) => unknown;
 
 /** Returns whether a resource of this type waits for the host at the end of its turn, or undefined if it always does. */
-function waits(type: string, resource: Resource): boolean | undefined {
-  if (type.endsWith('REQUEST')) return resource.ondone !== undefined;
+function waits(type: string, resource: Resource, { stack = '' }: Error): boolean | undefined {
+  // From Node 26 on, a job of `crypto.subtle` settles its promise without a callback.
+  if (type.endsWith('REQUEST')) return resource.ondone !== undefined || /\bSubtleCrypto\./.test(stack);
   if (type === 'ZLIB') return typeof resource.cb === 'function';
   // A port has a reference while it has a listener. Those of `structuredClone` have none.
   return type === 'MESSAGEPORT' ? resource.hasRef?.() === true : undefined;
@@ -81,7 +82,7 @@ export class RealWork {
     if (this.started.length === 0) return undefined;
     const open = this.started
       .splice(0)
-      .filter(({ type, resource, site }) => waits(type, resource) ?? !STANDARD_STREAMS.test(site.stack ?? ''));
+      .filter(({ type, resource, site }) => waits(type, resource, site) ?? !STANDARD_STREAMS.test(site.stack ?? ''));
     // A server would keep the process alive.
     for (const { resource } of open) resource.unref?.();
     if (open[0] === undefined) return undefined;
