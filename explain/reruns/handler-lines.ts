@@ -80,6 +80,7 @@ function watchAsync(
   const outer = guards.asyncObserver;
   guards.asyncObserver = {
     acted: (own, ...rest) => (own === node ? here(RANK.send) : outer?.acted?.(own, ...rest)),
+    shown: (own) => (own === node ? here(RANK.assignment) : outer?.shown?.(own)),
     resumed: (own, site) => (own === node ? observe(RANK.wait, () => lineIn(site)) : outer?.resumed?.(own, site)),
   };
   const fields: PropertyDescriptorMap =

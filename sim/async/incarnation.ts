@@ -69,6 +69,7 @@ export class Incarnation {
       show(state: () => unknown): void {
         checkFunction(state, 'the argument of node.show');
         loop.stateOf = state;
+        node.world.guards.asyncObserver?.shown?.(node);
       },
       operation: this.operation.bind(this),
     };

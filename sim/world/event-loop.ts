@@ -25,6 +25,8 @@ export abstract class Segment {
 export interface AsyncObserver {
   /** Called while the user's code calls the node's API. `data` is the message or value. */
   acted?(node: Node, action: string, data: unknown): void;
+  /** Called while the user's code replaces the state that it shows. */
+  shown?(node: Node): void;
   /** Called before the code continues that has waited at `site`. */
   resumed?(node: Node, site: Error | undefined): void;
 }

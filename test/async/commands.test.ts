@@ -91,3 +91,21 @@ test.each(['run', 'search'])('%s rejects a module variable of an inline function
   const { status, stdout, stderr } = runOrrery([command, 'ids.orrery.ts'], { cwd: projectOf('source') });
   expect([status, stdout + stderr]).toEqual([5, expect.stringContaining('{ main: ')]);
 });
+
+test('a state that a boot has loaded is cited at the line that shows it @slow', () => {
+  const text = `import { always, asyncNodes, crash, defineScenario, holds } from 'orrery';
+    const main = async (node) => {
+      const boots = ((await node.storage.get('boots')) ?? 0) + 1;
+      await node.storage.put('boots', boots);
+      node.show(() => ({ boots }));
+      node.listen(() => {});
+    };
+    export default defineScenario({
+      name: 'boots', question: 'Does it boot once?', duration: '2s', expect: holds(),
+      build: ({ world }) => void asyncNodes(world, 'peer', ['a'], main),
+      faults: () => [crash({ node: 'a', at: '1s', for: '100ms' })],
+      checks: () => [always('one boot', (view) => view.state('a')?.boots !== 2)],
+    });`;
+  const { stdout } = runOrrery(['run', 'boots.ts'], { cwd: newFolder({ 'boots.ts': text }) });
+  expect(stdout.match(/boots\.ts:\d+/g).at(-1)).toBe('boots.ts:5');
+});
