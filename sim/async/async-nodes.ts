@@ -110,6 +110,7 @@ export function asyncNodes<S = Untyped, P = AnyProtocol>(
   main: ((node: AsyncNode<S, P>) => unknown) | NodeFile,
   options: AsyncNodeOptions<S> | ((id: string) => AsyncNodeOptions<S>) = {},
 ): NodeRef<P, Partial<S>>[] {
+  if (typeof options !== 'function') checkOptions(options, OPTIONS, 'asyncNodes');
   if (typeof world?.node !== 'function')
     throw new ConfigError('asyncNodes: world', world, 'the world that build receives');
   if (typeof role !== 'string' || role === '') throw new ConfigError('asyncNodes: role', role, "a name such as 'peer'");

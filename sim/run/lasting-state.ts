@@ -28,9 +28,13 @@ interface Usage {
   isWatched: boolean;
 }
 
-/** Tools copy a scenario to wrap its `build`, so the key is a function that all copies have. */
-const usages = new WeakMap<Scenario['duration'], Usage>();
-const usageOf = ({ duration }: Scenario): Usage => valueAt(usages, duration, () => ({ runs: 0, isWatched: false }));
+/** Tools copy a scenario to wrap its `build`, so the key is a function that all copies have, unless the scenario is malformed. */
+const usages = new WeakMap<object, Usage>();
+const usageOf = (scenario: Scenario): Usage =>
+  valueAt(usages, typeof scenario.duration === 'function' ? scenario.duration : scenario, () => ({
+    runs: 0,
+    isWatched: false,
+  }));
 
 /**
  * Makes the scenario's runs look for lasting state, and returns whether it has not run yet. Without it, a run is repeated only if
