@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { currentName } from '../../compat/scenario-names.ts';
 import { inPackage, scenarioFile } from '../host/package-paths.ts';
-import { hasPrograms } from '../load/entry-points.ts';
+import { hasPrograms, usesAsyncNodes } from '../load/entry-points.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { bundleForPages, type PageScenario } from './scenario-bundle.ts';
 import { singleModule } from '../load/single-scenario.ts';
@@ -38,7 +38,7 @@ export default { ...[variants].flat().find(({ name }) => name === ${current}), n
 
 /** A browser cannot run promise jobs on demand, as async nodes require. */
 const hasAsyncNodes = ({ bundle, scenario }: LoadedScenario): boolean =>
-  bundle === undefined ? scenario.tags?.includes('async nodes') === true : /\basyncNodes\b/.test(bundle);
+  bundle === undefined ? scenario.tags?.includes('async nodes') === true : usesAsyncNodes(bundle);
 
 const keyOf = (one: LoadedScenario): string => one.bundle ?? JSON.stringify(moduleOf(one));
 

@@ -63,8 +63,8 @@ const FOLDER = 'orrery-folder:';
 /** Returns whether a scenario's bundle imports orrery/programs. */
 export const hasPrograms = (bundle: string): boolean => bundle.includes(PROGRAMS.url);
 
-/** Returns whether a scenario's bundle may have async nodes with files of their own. */
-export const mayHaveNodeFiles = (bundle: string): boolean => bundle.includes('asyncNodes');
+/** Returns whether a scenario's bundle uses async nodes. */
+export const usesAsyncNodes = (bundle: string): boolean => /\basyncNodes\b/.test(bundle);
 
 /** Makes a bundle loadable by replacing the placeholder with `folder`. */
 export const inFolder = (bundle: string, folder: string): string =>

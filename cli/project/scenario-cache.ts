@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { recompiledBy } from '../../sim/async/node-file.ts';
 import { topologyOf } from '../../sim/index.ts';
-import { mayHaveNodeFiles } from '../load/entry-points.ts';
+import { usesAsyncNodes } from '../load/entry-points.ts';
 import { loadFile, type LoadedScenario } from '../load/load-scenario.ts';
 
 export interface CachedFile {
@@ -65,7 +65,7 @@ export class ScenarioCache {
 /** Only `build` names the files of async nodes. */
 const nodeFilesOf = (loaded: readonly LoadedScenario[]): string[] =>
   recompiledBy(() => {
-    for (const { scenario, bundle = '' } of loaded) if (mayHaveNodeFiles(bundle)) topologyOf(scenario);
+    for (const { scenario, bundle = '' } of loaded) if (usesAsyncNodes(bundle)) topologyOf(scenario);
   });
 
 function digestOf(file: string): string {

@@ -138,7 +138,7 @@ class End {
     else this.emitter.emit('close', error && toError(error));
   }
 
-  /** Ends the connection without a message to the peer, and tells the node after `delay`. */
+  /** Ends the connection without a message to the peer, and notifies the node after `delay`. */
   breakLater(why: string, delay: number): void {
     const loop = this.owner?.loop;
     if (loop === undefined || this.isClosed || !loop.isAlive) return;

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
+import { assertHolds } from '../../entries/assert-holds.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { searchIn } from '../support/search-command.ts';
@@ -108,4 +109,12 @@ test('a state that a boot has loaded is cited at the line that shows it @slow', 
     });`;
   const { stdout } = runOrrery(['run', 'boots.ts'], { cwd: newFolder({ 'boots.ts': text }) });
   expect(stdout.match(/boots\.ts:\d+/g).at(-1)).toBe('boots.ts:5');
+});
+
+test('assertHolds passes or fails a scenario with async nodes @slow', () => {
+  const cwd = projectOf("{ main: './source.ts' }");
+  const search = (profile) =>
+    assertHolds(join(cwd, 'ids.orrery.ts'), { seed: '1', schedules: 20, profile, out: join(cwd, profile) });
+  expect(() => search('pauses')).not.toThrow();
+  expect(() => search('crashes')).toThrow(/ids are unique[^]*sink\.ts:5/);
 });

@@ -1,6 +1,6 @@
 /** Identifies the code of a search on this machine. Only a run shows which files and servers its programs use. */
 import { readsFiles } from '../../load/data-files.ts';
-import { hasPrograms, mayHaveNodeFiles } from '../../load/entry-points.ts';
+import { hasPrograms, usesAsyncNodes } from '../../load/entry-points.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import { codeOf, type Code } from '../base/code-digest.ts';
 import { SearchPool } from './search-pool.ts';
@@ -31,7 +31,7 @@ export async function identifyCode(
 ): Promise<Code> {
   const { bundle } = one;
   const code = codeOf(one);
-  if (bundle === undefined || !(hasPrograms(bundle) || readsFiles(bundle) || mayHaveNodeFiles(bundle)))
+  if (bundle === undefined || !(hasPrograms(bundle) || readsFiles(bundle) || usesAsyncNodes(bundle)))
     return { ...code, baseline: {} };
   const pool = poolFor(one, params, seed);
   try {
