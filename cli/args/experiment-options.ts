@@ -50,7 +50,7 @@ const shared = <T>(command: Argv<T>) =>
       .option('param', PARAM)
       .option('faults', FAULTS)
       .option('replications', {
-        ...numberOption('Independent runs per configuration', '5; capacity uses up to 80 near the limit'),
+        ...numberOption('Independent runs per configuration', '5; capacity uses 2, and up to 80 near the limit'),
         alias: 'n',
       })
       .option('warm-up', {

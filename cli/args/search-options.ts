@@ -24,6 +24,9 @@ const STRICT_SEARCH = flag(
 /** A search always writes its HTML reports. */
 export const SEARCH_REPORTERS = ['list', 'json', 'junit', 'github', 'silent'] as const;
 
+const { default: _recorded, ...PAGE_CHOICES } = PAGES;
+const FINDING_PAGES = { ...PAGE_CHOICES, defaultDescription: 'recorded, or quick above 5,000 events' } as const;
+
 const REPORTER = {
   ...repeatable(`Output format: ${SEARCH_REPORTERS.join(' | ')}. Use name=path to write a file. Repeatable`),
   alias: 'r',
@@ -50,7 +53,7 @@ export interface SearchArguments extends OrderArguments {
   readonly param?: readonly string[] | undefined;
   readonly shard: string;
   readonly out: string;
-  readonly pages: PageKind;
+  readonly pages?: PageKind | undefined;
   readonly json: boolean;
   readonly checkDeterminism: boolean;
   readonly shrink: boolean;
@@ -113,7 +116,7 @@ export const searchOptions = <T>(command: Argv<T>) =>
       alias: 'o',
       default: 'orrery-report',
     })
-    .option('pages', PAGES)
+    .option('pages', FINDING_PAGES)
     .option('reporter', REPORTER)
     .option('json', flag('Print the search file and its status as JSON'));
 
@@ -188,6 +191,6 @@ export const mergeOptions = <T>(command: Argv<T>) =>
       alias: 'o',
     })
     .option('scenario', stringOption('Scenario file or bundled scenario name', 'the path in the search files'))
-    .option('pages', PAGES)
+    .option('pages', FINDING_PAGES)
     .option('reporter', REPORTER)
     .option('json', flag('Print the merged search file as JSON'));

@@ -18,11 +18,8 @@ import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { loadText } from '../../reports/experiment/rows.ts';
 import { printable } from '../../explain/base/printable.ts';
 
-/**
- * The maximum number of runs for a load whose result is close to an SLO's limit. It applies unless `--replications` is
- * given.
- */
-const MAX_REPLICATIONS = 80;
+/** Without `--replications`, a load gets few runs, and more while its result is close to an SLO's limit. */
+const ADAPTIVE = { replications: 2, maxReplications: 80 } as const;
 
 export async function findCapacity(
   args: CapacityArguments,
@@ -39,14 +36,14 @@ export async function findCapacity(
     ...replicationOptions(args),
     load,
     precision,
-    ...(isAdaptive ? { maxReplications: MAX_REPLICATIONS } : {}),
+    ...(isAdaptive ? ADAPTIVE : {}),
     objectives,
     params,
     ...(from === undefined ? {} : { from }),
     ...(to === undefined ? {} : { to }),
   };
   const { seed, replications = 0 } = options;
-  const more = isAdaptive ? `, up to ${MAX_REPLICATIONS} near the limit` : '';
+  const more = isAdaptive ? `, up to ${ADAPTIVE.maxReplications} near the limit` : '';
   terminal.err(`seed ${seed} · ${scenario.name} · ${counted(replications, 'run')} per load${more}`);
   const notices = commonWarnings(scenario, [params]);
   const policy = await warningPolicyOf(loaded, {});

@@ -6,13 +6,13 @@ import type { mergeOptions } from '../args/search-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { ownsBatch } from '../../sim/search/results/experiment-log.ts';
 import { resultsOf, withExperiments } from '../../sim/search/results/experiment-summary.ts';
+import { wantedKey } from '../../sim/search/results/findings.ts';
 import { Exit, type ExitCode } from '../host/exit-codes.ts';
 import { readJson } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { scenarioFrom, sourceFor } from '../load/scenario-source.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
-import { Investigator } from '../search/shards/investigator.ts';
-import { mergeFindings } from '../search/shards/merge-findings.ts';
+import { investigatorFor, mergeFindings } from '../search/shards/merge-findings.ts';
 import { deliverSearch, searchReporters } from '../search/output/report-search.ts';
 import {
   mergeSearchFiles,
@@ -27,9 +27,6 @@ import { compareShards, compareWithLocal } from '../search/shards/shard-code.ts'
 import { isNewNotice } from '../host/node-flags.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
-
-/** The wall-clock timeout of one run, in milliseconds. */
-const LIMIT_MS = 60_000;
 
 export type MergeArguments = ArgumentsOf<typeof mergeOptions>;
 
@@ -73,22 +70,18 @@ async function asOneSearch(
 ): Promise<SearchFile> {
   const { record, ...file } = joined;
   if (record === undefined) return joined;
-  const investigator =
-    one === undefined ? undefined : new Investigator({ one, search: joined, budget: record, limit: LIMIT_MS });
-  const found = await mergeFindings(record, {
-    wasEnded: file.unexamined > 0 || file.parts.some(({ interrupted = false }) => interrupted),
-    lookInto: investigator && ((wanted, schedule) => investigator.lookInto(wanted, schedule)),
-  }).finally(() => investigator?.end());
-  const more = investigator?.count ?? 0;
+  const investigator = one && investigatorFor(one, joined);
+  const found = await mergeFindings(joined, record, investigator).finally(() => investigator?.end());
+  const stored = new Set(record.examined.map(wantedKey));
+  const more = found?.findings.examined.filter((examined) => !stored.has(wantedKey(examined))).length ?? 0;
   if (found === undefined)
     terminal.err('the scenario is not available, so the examples may differ from those of an unsharded search');
   if (more > 0)
     terminal.err(`investigated ${more} more ${more === 1 ? 'failure' : 'failures'} to match an unsharded search`);
   const source = one === undefined ? {} : sourceFor(one, folder);
   const owns = (batch: number): boolean => file.parts.some((part) => ownsBatch(part, batch));
-  const reruns = file.scheduleReruns ?? 0;
   const merged = withExperiments(
-    { ...file, ...(found && { ...found, extraRuns: found.extraRuns + reruns }) },
+    { ...file, ...(found && { ...found.summary(file), unexamined: found.findings.unexamined }) },
     record.experiments && resultsOf(record.experiments, owns, file.known?.entries),
   );
   const whole = withRepros(merged, (repro) => ('file' in repro ? repro : { ...repro, ...source }));

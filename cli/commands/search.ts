@@ -16,7 +16,7 @@ import { parseParamArguments } from '../args/parse-params.ts';
 import { nameOfSearch } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 import type { DeterminismReport } from '../search/base/double-run.ts';
-import type { KeptFinding } from '../search/base/search-task.ts';
+import { settingOf, type KeptFinding } from '../search/base/search-task.ts';
 import { checkSample } from '../search/coordinator/determinism-guard.ts';
 import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
@@ -28,7 +28,7 @@ import { nameIn, withRepros, type SearchFile } from '../search/files/search-file
 import { readCheckpoint, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
 import { earlyReporter } from '../search/output/early-report.ts';
 import { codeOf, type Code } from '../search/base/code-digest.ts';
-import { identifyCode, poolFor } from '../search/coordinator/identify-code.ts';
+import { identifyCode } from '../search/coordinator/identify-code.ts';
 import { knownFileText } from '../../reports/search/known-texts.ts';
 import {
   canExperiment,
@@ -81,7 +81,7 @@ export async function searchScenario(
   const limit = parseWallTime('--timeout', args.timeout);
   const { compose } = one;
   if (compose) terminal.err((await import('../compose/read-plan.ts')).planText(compose));
-  const first = poolFor(one, params, one.scenario.seed);
+  const first = new SearchPool(settingOf(one, { seed: one.scenario.seed, params }), 1);
   try {
     // Planning builds the user's world on this thread, which has no watchdog.
     const isBuilt = one.bundle !== undefined && (await first.build(limit));
@@ -217,13 +217,15 @@ function extended(plan: SearchPlan, earlier: Checkpoint, args: Arguments): Searc
   const stopsEarly = plan.stopsEarly === true && earlier.stopsEarly === true && isUnfinished;
   const least = wasInterrupted || unexamined > 0 ? done : done + 1;
   if (args.schedules === undefined) while (shareOf(plan.shard, schedules) < least) schedules += DEFAULT_SCHEDULES;
-  if (shareOf(plan.shard, schedules) >= done) return { ...plan, schedules, stopsEarly };
+  if (shareOf(plan.shard, schedules) >= done)
+    return { ...plan, schedules, stopsEarly, countsEvents: stopsEarly && plan.countsEvents };
   throw new ConfigError('--schedules', schedules, `a total that includes the ${done} schedules that have run`);
 }
 
 /** Prints why the search has left work undone, and how to continue it. */
 function printEarlyEnd(search: SearchRun, plan: SearchPlan, { resume }: Arguments, { err }: Terminal): void {
-  const hasRest = search.tally.schedules < search.planned || search.findings.unexamined > 0;
+  const { tally, planned, findings } = search.coordinator;
+  const hasRest = tally.schedules < planned || findings.unexamined > 0;
   const isOutOfTime = search.isOutOfTime && hasRest;
   if (resume === undefined || !(search.interrupted || isOutOfTime || search.experiments.isOutOfTime)) return;
   const reached = isOutOfTime ? 'reached' : 'the experiments used up their share of';
@@ -360,7 +362,7 @@ function searchName({ one: { scenario }, seed, params, profiles, strategy, from 
 }
 
 function fileOf(
-  { summary, findings, record, isExhausted }: SearchRun,
+  { summary, coordinator: { findings }, record, isExhausted }: SearchRun,
   plan: SearchPlan,
   folder: string,
   { determinism, isOver }: { readonly determinism?: DeterminismReport | undefined; readonly isOver: boolean },

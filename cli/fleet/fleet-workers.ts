@@ -12,12 +12,12 @@ import {
   Stop,
   type Experimented,
   type InvestigationListener,
-  type InvestigationRequest,
   type Investigation,
   type Observed,
   type Schedules,
   type SearchSetting,
 } from '../search/base/search-task.ts';
+import type { InvestigationRequest } from '../../sim/search/tasks.ts';
 import { LostWorker, type TimeoutSource } from '../host/watchdog.ts';
 import type { Workers } from '../search/base/workers.ts';
 import type { Announcer } from './announcer.ts';

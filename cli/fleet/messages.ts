@@ -18,18 +18,20 @@ import {
   identities,
   identity,
   violation,
+  runCounts,
+  runsByPurpose,
   schedule,
   stage,
   uses,
 } from '../search/base/search-schema.ts';
 import type {
   Experimented,
-  InvestigationRequest,
   Investigation,
   ScheduleJson,
   Schedules,
   SearchSetting,
 } from '../search/base/search-task.ts';
+import type { InvestigationRequest } from '../../sim/search/tasks.ts';
 import type { Code } from '../search/base/code-digest.ts';
 import { experimentSchema, sequencesSchema } from '../../sim/run/sequences-schema.ts';
 
@@ -118,6 +120,7 @@ const inquiry = v.strictObject({
   stage,
   schedule: v.optional(schedule),
   minimiseRuns: count,
+  countsEvents: v.optional(v.boolean()),
   futures: count,
 });
 const request = v.strictObject({
@@ -148,7 +151,7 @@ const outcome = v.strictObject({
   ways: texts,
   known: v.optional(v.array(count)),
   matched: v.optional(v.array(v.strictObject({ position: count, identity }))),
-  reruns: v.optional(count),
+  runsByPurpose,
   undecided: texts,
   unjudged: texts,
   error: v.optional(v.string()),
@@ -173,7 +176,13 @@ const answer = v.strictObject({
     }),
     v.strictObject({
       kind: v.literal('investigate'),
-      done: v.strictObject({ begun: v.boolean(), finding: v.optional(finding), runs: count, ...observed }),
+      done: v.strictObject({
+        begun: v.boolean(),
+        finding: v.optional(finding),
+        runs: count,
+        runsByPurpose,
+        ...observed,
+      }),
     }),
     v.strictObject({
       kind: v.literal('experiment'),
@@ -184,7 +193,7 @@ const answer = v.strictObject({
       done: v.strictObject({
         divergence: v.optional(divergence),
         digest: v.string(),
-        runs: count,
+        runs: runCounts,
         reached: v.optional(v.array(v.string())),
       }),
     }),

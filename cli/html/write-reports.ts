@@ -103,12 +103,15 @@ const kindFor = ({ pageScript }: LoadedScenario, kind: PageKind = 'recorded'): P
   kind === 'quick' && pageScript === undefined ? 'recorded' : kind;
 
 /** Repeats a run with the recording that its report needs. */
-export const repeatForPage = (one: LoadedScenario, result: RunResult, kind: PageKind): RunResult =>
-  repeatRecorded(
-    result,
-    one.scenario,
-    kindFor(one, kind) === 'quick' ? { traffic: true } : { record: recordingOf(result), traffic: TIMED },
-  );
+export function repeatForPage(one: LoadedScenario, result: RunResult, kind: PageKind): RunResult {
+  const { scenario } = one;
+  const record = recordingOf(result);
+  if (kindFor(one, kind) !== 'quick') return repeatRecorded(result, scenario, { record, traffic: TIMED });
+  // The steps of a violation need a light recording, so one run serves both.
+  const isLight = result.status === 'violated' && result.steps === undefined;
+  const light = isLight && repeatRecorded(result, scenario, { record: { ...record, isLight }, traffic: true });
+  return light && light.digest === result.digest ? light : repeatRecorded(result, scenario, { traffic: true });
+}
 
 interface Found {
   /** The name of the check. */

@@ -113,7 +113,7 @@ export function noMessageLost(options: NoMessageLostOptions): Check {
 
 /** The options of `durableWrites`. */
 export interface DurableWritesOptions
-  extends Pick<DeliveryOptions, 'name' | 'clients' | 'handovers'>, Omit<TableHolding, 'writeBack'> {}
+  extends Pick<DeliveryOptions, 'name' | 'clients' | 'handovers'>, Omit<TableHolding, 'writeBack' | 'failoverHint'> {}
 
 const DURABLE_WRITES_OPTIONS: OptionFields<DurableWritesOptions> = {
   name: 'the name of the check',

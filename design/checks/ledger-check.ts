@@ -119,6 +119,7 @@ function loss(account: Account, balance: Balance, view: RunView): Witness | unde
   const { accepted, failedAt, status, held } = first;
   const causes = losses.map((one) => (losses.length === 1 ? one.cause : `${one.count} ${one.cause}`)).join(', ');
   const operations = [...new Set(lost.flatMap((one) => one.entry.request?.id ?? []))].slice(0, SHOWN);
+  const failoverHint = 'shards' in account && account.failoverHint;
   const silent = silentLoss(first, count, acknowledged);
   return {
     sentence: `${count} of ${acknowledged} acknowledged ${account.unit} are lost: ${held?.missing === undefined || losses.length > 1 ? `${causes}. ` : ''}${exampleOf(first)}`,
@@ -126,15 +127,15 @@ function loss(account: Account, balance: Balance, view: RunView): Witness | unde
     operations: status?.failedJob === undefined ? operations : [...operations.slice(0, 1), status.failedJob.id],
     ...(accepted && { nodes: [accepted.node] }),
     facts: { kind: allowsRepeats(account) ? 'lost' : 'missing', acknowledged, lost: count },
-    ...(silent && { lost: silent }),
+    ...(silent && { lost: { ...silent, ...(failoverHint && { failoverHint }) } }),
   };
 }
 
-/** A loss is silent if the work was stored and nothing failed. Reports date it by the crash or the failover that followed. */
+/** A loss is silent if the work was stored and no job failed. Reports date it by the crash or the failover that followed. */
 function silentLoss({ accepted, failedAt, held, entry }: Item, count: number, acknowledged: number): Witness['lost'] {
   const { request } = entry;
   const wasStored = held?.missing === undefined || held.missing.missingAt > held.missing.acknowledgedAt;
-  if (!wasStored || failedAt !== undefined || accepted === undefined || request?.outcome !== 'ok') return undefined;
+  if (!wasStored || failedAt !== undefined || accepted === undefined || request === undefined) return undefined;
   return { operation: request.id, count, acknowledged, stored: { node: accepted.node, at: accepted.at } };
 }
 

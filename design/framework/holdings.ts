@@ -1,7 +1,7 @@
 /** Building blocks with which component types describe themselves to the ledger. */
 import type { NodeRef } from '../../sim/index.ts';
 import { replicatedLog } from '../observation/state-readers.ts';
-import { isSet } from '../core/field.ts';
+import { isSet, valueOf } from '../core/field.ts';
 import type { EffectReader, Holding, Shard } from '../ledger/account.ts';
 import type { Handover } from '../ledger/handovers.ts';
 import {
@@ -51,14 +51,19 @@ export function effectHolding(
   };
 }
 
+const semiSyncHint = (name: string, count: number): string =>
+  `${name} acknowledges writes before a replica has them. With \`replicas: ${count}, semi-sync\`, it waits for one`;
+
 /** Describes a store. `rows` returns the function that reads one shard without replicas. */
 export function tableHolding(subject: Located, rows: (nodes: readonly NodeRef[]) => Shard['rows']): Holding {
   const isReplicated = isSet(subject.component, REPLICAS);
+  const replicas = isReplicated ? valueOf(subject.component, REPLICAS) : undefined;
   const read = isReplicated ? subject.use({ replicatedLog }).replicatedLog : rows;
   const shards = shardsOfSubject(subject).map(({ name }) => refsOf(subject, name));
   return {
     unit: 'writes',
     shards: shards.map((nodes) => ({ nodes, rows: read(nodes), ...retryHandlingOf(subject) })),
     ...(isReplicated && { log: true }),
+    ...(replicas?.mode === 'async' && { failoverHint: semiSyncHint(subject.component.name, replicas.count) }),
   };
 }

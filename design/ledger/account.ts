@@ -47,6 +47,8 @@ export interface TableHolding {
    * @defaultValue `false`
    */
   readonly log?: boolean;
+  /** @internal */
+  readonly failoverHint?: string;
   /**
    * The write-back cache whose unflushed values the rows include, its flush interval, and the rows of each shard of its store.
    * @defaultValue None.

@@ -22,6 +22,8 @@ export interface Headline {
   readonly at?: Micros;
   /** For data loss, the operation that was acknowledged and later lost. */
   readonly acknowledged?: Operation;
+  /** The time of that acknowledgement. A store can acknowledge a write whose response never reaches the client. */
+  readonly acknowledgedAt?: Micros;
   /** For data loss, its cause, if it is known. */
   readonly loss?: Loss;
 }
@@ -99,13 +101,14 @@ export const headline = memoize((result: RunResult): Headline => {
   }
   const { witness } = verdict;
   const acknowledged = result.operations[witness?.lost?.operation ?? -1];
+  const stored = acknowledged?.outcome === 'ok' ? undefined : witness?.lost?.stored;
   const loss = lossesOf(result).get(verdict);
   return {
     status: result.status,
     verdict,
     sentence: sentenceOf(verdict, result.evidence),
     ...(witness === undefined ? {} : { at: loss?.at ?? violationTime(verdict, result) ?? witness.at }),
-    ...(acknowledged === undefined ? {} : { acknowledged }),
+    ...(acknowledged === undefined ? {} : { acknowledged, acknowledgedAt: stored?.at ?? acknowledged.completedAt }),
     ...(loss === undefined ? {} : { loss }),
   };
 });
@@ -113,16 +116,16 @@ export const headline = memoize((result: RunResult): Headline => {
 /** Returns the labelled times of the failure. Data loss has two: the acknowledgement and the loss. */
 export function failureInstants({
   at,
-  acknowledged,
+  acknowledgedAt,
   loss,
   verdict,
 }: Headline): readonly (readonly [name: string, at: string])[] {
   // An experiment compares the data after a long wait, whose end says nothing about the bug.
   if (at === undefined || experimentOf(verdict) !== undefined) return [];
   const name = verdict?.gap === undefined ? (verdict?.witness?.isFinalState ? 'checked at' : 'failed at') : 'at';
-  if (acknowledged === undefined) return [[name, instant(at)]];
+  if (acknowledgedAt === undefined) return [[name, instant(at)]];
   return [
-    ['acknowledged at', instant(acknowledged.completedAt)],
+    ['acknowledged at', instant(acknowledgedAt)],
     loss === undefined ? ['lost', 'by the end of the run'] : ['lost at', instant(loss.at)],
   ];
 }
@@ -137,10 +140,10 @@ export const failureText = (reported: Headline): string =>
  * Returns true if the fault was active at the time of the failure. For data loss, any time counts from the
  * acknowledgement to the loss, or to the end of the run if the time of the loss is unknown.
  */
-export function isActiveAtFailure(fault: FaultOutcome, { at, acknowledged, loss }: Headline): boolean {
+export function isActiveAtFailure(fault: FaultOutcome, { at, acknowledgedAt, loss }: Headline): boolean {
   if (at === undefined || fault.effects === 0 || fault.unneeded) return false;
-  const to = acknowledged === undefined ? at : (loss?.at ?? NEVER);
-  return fault.at <= to && (fault.until ?? NEVER) >= (acknowledged?.completedAt ?? at);
+  const to = acknowledgedAt === undefined ? at : (loss?.at ?? NEVER);
+  return fault.at <= to && (fault.until ?? NEVER) >= (acknowledgedAt ?? at);
 }
 
 /** Programs that use services often record no operations, so a count of 0 would be misleading. */

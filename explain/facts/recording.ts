@@ -25,7 +25,7 @@ export const isRecorded = ({ trace }: RunResult, at: Micros): boolean =>
  * time leading up to the failure.
  */
 export function chooseRecordingWindow(result: RunResult, span: Micros): { readonly from: Micros; readonly to: Micros } {
-  const { verdict, at, acknowledged, loss } = headline(result);
+  const { verdict, at, acknowledgedAt, loss } = headline(result);
   const trigger = result.faults.find((fault) => fault.effects > 0)?.at;
   const around = (centre: Micros, before: number): { from: Micros; to: Micros } => {
     const from = Math.max(0, centre - Math.round(span * before));
@@ -36,8 +36,8 @@ export function chooseRecordingWindow(result: RunResult, span: Micros): { readon
     const first = firstFailedOperation(result.operations, trigger, result.engine.reached);
     return { from: window.from, to: Math.max(window.to, (first?.completedAt ?? 0) + Math.round(span * 0.05)) };
   }
-  if (acknowledged !== undefined) {
-    const window = around(acknowledged.completedAt, 0.25);
+  if (acknowledgedAt !== undefined) {
+    const window = around(acknowledgedAt, 0.25);
     return { from: window.from, to: Math.max(window.to, (loss?.at ?? 0) + Math.round(span * 0.05)) };
   }
   return around(at ?? trigger ?? 0, 0.75);

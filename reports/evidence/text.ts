@@ -34,7 +34,14 @@ export function evidenceLines(result: RunResult, verdict: Verdict | undefined): 
     ...labelled('evidence', evidence ? eventLines(evidence) : []),
     ...labelled('differs', evidence?.difference ? differenceLines(evidence.difference) : []),
     ...labelled('source', evidence?.focus ? sourceLines(evidence.focus) : []),
+    ...labelled('hint', failoverHints(verdict)),
   ];
+}
+
+function failoverHints(verdict: Verdict | undefined): readonly string[] {
+  const { by, failoverHint } = verdict?.witness?.lost ?? {};
+  const isFailover = by !== undefined && (by.kind === 'failover' || by.successor !== undefined);
+  return isFailover && failoverHint !== undefined ? [failoverHint] : [];
 }
 
 const labelled = (label: string, lines: readonly string[]): EvidenceLine[] =>

@@ -5,6 +5,8 @@ export interface Overview {
   readonly question: string;
   readonly totals: readonly string[];
   readonly checks: readonly CheckRow[];
+  /** Set if the search has stopped early, so that a check which has held is not passed. */
+  readonly isPartial: boolean;
   readonly failures: readonly FailureLink[];
   readonly components: readonly string[];
   /** For each fault family, a cell for each component. */

@@ -11,7 +11,11 @@ export const LOCAL_FILE = /^[\w.%-]+$/;
 const urlOf = ({ id, page = '' }: Pick<FailureLink, 'id' | 'page'>): string =>
   LOCAL_FILE.test(page) ? page : `#${id}`;
 
-function checkMarkup({ check, status, held, violated, undecided, routes, reached }: CheckRow): Markup {
+function checkMarkup(
+  { check, status, held, violated, undecided, routes, reached }: CheckRow,
+  isPartial: boolean,
+): Markup {
+  const isOpen = status === 'held' && isPartial && held > 0;
   let remark = reached === undefined ? undefined : `reached in ${grouped(reached)}`;
   if (routes !== undefined && held + violated === 0) remark = `experiments on ${counted(routes, 'route')}`;
   const counts =
@@ -20,7 +24,9 @@ function checkMarkup({ check, status, held, violated, undecided, routes, reached
       : [held, violated, undecided].map((count) => html`<td class="number">${grouped(count)}</td>`);
   return html`<tr>
     <th scope="row">${isolated(check)}</th>
-    <td>${status === 'accepted' ? html`<span class="mark undecided">accepted</span>` : statusMark(status)}</td>
+    <td>
+      ${status === 'accepted' || isOpen ? html`<span class="mark undecided">${isOpen ? 'held so far' : status}</span>` : statusMark(status)}
+    </td>
     ${counts}
   </tr>`;
 }
@@ -80,7 +86,10 @@ export function overviewMarkup(overview: Overview): Markup {
   const heads = ['check', 'result', numeric('held'), numeric('violated'), numeric('no verdict')];
   const checkSection = html`<section class="check-counts" aria-labelledby="check-counts">
     <h2 id="check-counts">Checks, by number of schedules</h2>
-    ${framedTable(heads, checks.map(checkMarkup))}
+    ${framedTable(
+      heads,
+      checks.map((row) => checkMarkup(row, overview.isPartial)),
+    )}
   </section>`;
   const failureSection = html`<section class="failure-list" aria-labelledby="failure-list">
     <h2 id="failure-list">Failures</h2>

@@ -1,6 +1,6 @@
 /** The failures that the report of a search presents, each with its example and its triggers. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { failureGroups, type FailureGroup } from '../../sim/search/results/groups.ts';
+import { failureGroups, isSloMiss, type FailureGroup } from '../../sim/search/results/groups.ts';
 import type { FaultTarget } from '../../sim/search/trials/fault-places.ts';
 import { headingText, whenText } from './finding-text.ts';
 import type { FindingEntry } from './search-entry.ts';
@@ -74,6 +74,13 @@ const checksOf = (rows: readonly Row[]): readonly string[] => [...new Set(rows.f
 const violates = ({ checks, isOwn, entry }: Row, check: string): boolean =>
   checks.includes(check) || (isOwn && entry.finding.alsoViolates?.some(({ property }) => property === check) === true);
 
+/** Cutting off the clients misses an SLO in any design. Such a trigger stays only if its check has no other. */
+function withoutClientFaults(rows: readonly Row[]): readonly Row[] {
+  const isOnClients = ({ entry }: Row): boolean => entry.finding.affectsClients === true && isSloMiss(entry.finding);
+  const covered = checksOf(rows.filter((row) => !isOnClients(row)));
+  return rows.filter((row, i) => i === 0 || !isOnClients(row) || row.checks.some((check) => !covered.includes(check)));
+}
+
 export function groupEntries(all: readonly FindingEntry[]): readonly GroupEntry[] {
   const byFinding = new Map(all.map((entry) => [entry.finding, entry]));
   const groups = failureGroups([...byFinding.keys()]);
@@ -81,7 +88,7 @@ export function groupEntries(all: readonly FindingEntry[]): readonly GroupEntry[
   return groups.map(({ impact, example, findings }, i) => {
     const id = `failure-${i + 1}`;
     const entries = findings.map((finding) => byFinding.get(finding) as FindingEntry);
-    const rows = entries.flatMap(triggersOf);
+    const rows = withoutClientFaults(entries.flatMap(triggersOf));
     const triggers = [...groupBy(rows, ({ name }) => name).values()].map((alike, k) => ({
       ...(alike[0] as Row),
       id: `${id}-${k + 1}`,

@@ -67,6 +67,8 @@ export interface FindingEntry {
   readonly hasDiverged?: boolean;
   /** The number of simulations that its report took. */
   readonly runs?: number;
+  /** @internal */
+  readonly runsByPurpose?: NonNullable<SearchSummary['runsByPurpose']>;
   /** Whether the scenario is a YAML design, so that a regression test is shown in YAML. */
   readonly isDesign?: boolean;
   /** Whether the scenario is a Compose file, so that the regression test is a fault file. */

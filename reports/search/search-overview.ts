@@ -90,6 +90,7 @@ export const searchOverview = (entry: SearchEntry, groups: readonly GroupEntry[]
     ...knownRemarks(entry.summary),
   ],
   checks: checkRows(entry.summary, groups),
+  isPartial: entry.summary.stoppedEarly === true,
   failures: groups.map(linkOf),
   ...gridOf(entry.summary, groups),
 });

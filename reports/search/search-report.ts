@@ -36,6 +36,7 @@ import {
 import { gapLine, gapTexts } from './gap-texts.ts';
 import { hasOccurred, knownName, knownOccurrence, knownRemarks, narrowingOf } from './known-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
+import { runSection } from './run-table.ts';
 import type { SearchEntry } from './search-entry.ts';
 import { searchOutline, unfinishedReasons } from './search-outline.ts';
 import { searchOverview } from './search-overview.ts';
@@ -67,6 +68,7 @@ export function searchReport(entry: SearchEntry): Report {
       ...experimentSections(summary),
       ...totalSections(entry, outline.status, overview.checks),
       ...coverageSections(summary),
+      runSection(summary),
     ],
   };
 }
@@ -164,17 +166,21 @@ function failureBlocks(
       .filter((one) => one.status === status && (one[status] > 0 || one.routes !== undefined))
       .map((one) => `${one.check} (${one[status] > 0 ? counted(one[status], 'schedule') : 'experiments'})`);
   const skipped = unexamined === 0 ? '' : `; ${counted(unexamined, 'violation')} may have further triggers`;
+  const { sinceNewFailure: since, stoppedEarly } = summary;
+  const last = since ? `${counted(since.schedules, 'schedule')}, with ${counted(since.events, 'event')},` : 'schedules';
+  const withoutVerdict = checks.filter(({ status }) => status === 'undecided').map(({ check }) => check);
   const advice = [
-    `the last schedules showed no new kind of failure${skipped}`,
+    `the last ${last} showed no new kind of failure${skipped}`,
     `for everything, repeat the command with the same --seed and --schedules ${extent?.planned ?? 'N'}`,
   ];
   return [
     joinedBlock('violated', [...textsOf('violated'), ...knownRemarks(summary)]),
     listBlock(
       summary.schedules === extent?.planned ? 'held' : 'held so far',
-      textsOf('held').join(', ') || (summary.stoppedEarly && 'no check'),
+      textsOf('held').join(', ') || (stoppedEarly && 'no check'),
     ),
-    listBlock('stopped early', summary.stoppedEarly && advice),
+    joinedBlock('no verdict yet', stoppedEarly ? withoutVerdict : []),
+    listBlock('stopped early', stoppedEarly && advice),
   ];
 }
 

@@ -33,16 +33,18 @@ export class ConfigError extends Error {
   }
 }
 
-/** Returns false if `validate` throws a ConfigError. Other errors propagate. */
-export function isAccepted(validate: () => unknown): boolean {
+/** Returns undefined if `make` throws a ConfigError. Other errors propagate. */
+export function unlessInvalid<T>(make: () => T): T | undefined {
   try {
-    validate();
-    return true;
+    return make();
   } catch (error) {
-    if (error instanceof ConfigError) return false;
+    if (error instanceof ConfigError) return undefined;
     throw error;
   }
 }
+
+/** Returns false if `validate` throws a ConfigError. */
+export const isAccepted = (validate: () => unknown): boolean => unlessInvalid(() => [validate()]) !== undefined;
 
 /** Reports that a run cannot continue, because a limit was exceeded, a handler threw or a message has no handler. */
 export class SimulationError extends Error {

@@ -79,9 +79,9 @@ export function latencySlo(options: LatencySloOptions): Check {
     needsHistory: false,
     promise: `${percentText(share)} of requests succeed within ${durationText(within)}${windowText(window)}`,
     begin(view) {
-      const { faults } = view;
+      // A pilot run knows its faults late, so they are read only if they matter.
       const isExcused = (from: Micros): boolean =>
-        excuse !== undefined && faults.some(({ at, until }) => from <= until && at <= from + within);
+        excuse !== undefined && view.faults.some(({ at, until }) => from <= until && at <= from + within);
       const fold = foldRequests(view, () => new LateRequests(target, isExcused, view));
       return { finish: () => evaluate(target, fold(), view) };
     },

@@ -153,8 +153,8 @@ function* bisect(
   return { highest: good, lowestMissed: bad };
 }
 
-/** Four times the replications halve the confidence interval. */
-const GROWTH = 4;
+/** Fewer runs than this decide a load only by metrics that are far from their limits. */
+const USUAL_REPLICATIONS = 5;
 
 function probeAt(
   scenario: Scenario,
@@ -162,38 +162,44 @@ function probeAt(
   { axis, load }: { readonly axis: LoadAxis; readonly load: number },
   place: ConfigurationOptions,
 ): Probe {
-  const { objectives, replications: fewest = 5, maxReplications: most = fewest } = options;
+  const { objectives, replications: fewest = USUAL_REPLICATIONS, maxReplications: most = fewest } = options;
   const metrics = [...new Set(objectives.map(({ figure }) => figure))];
   const value = axis.valueAt(load);
   const params = { ...options.params, [axis.name]: value };
   // An objective for one client group allows a full server to shed the requests of the others.
   const isRate = axis.unit === '/s' && !metrics.some((name) => name.includes('/'));
   const rate = isRate ? { client: axis.name.split('.')[0] as string, perSecond: load } : undefined;
-  for (let replications = fewest; ; replications = Math.min(most, replications * GROWTH)) {
-    const saturation = new Saturation(rate);
-    const observe = (result: RunResult): void => saturation.add(result);
-    const replicated = replicate(scenario, params, { ...options, metrics, replications }, { ...place, observe });
-    const overloaded = saturation.node;
-    const estimateOf = ({ figure }: Objective): Estimate => replicated.figures[figure] as Estimate;
-    const missed = objectives.filter((one) => !isMet(one, estimateOf(one)));
-    if (saturation.isTooShort && overloaded === undefined && missed.length === 0)
-      throw new ConfigError(
-        'scenario',
-        scenario.name,
-        'a longer duration: the run is too short for most of its jobs to finish',
-      );
-    const close = objectives.filter((one) => isClose(one, estimateOf(one)));
-    const isDecided = close.length === 0 || overloaded !== undefined || missed.some((one) => !close.includes(one));
-    if (isDecided || replications >= most)
-      return {
-        ...replicated,
-        load,
-        ...(typeof value === 'string' ? { value } : {}),
-        met: missed.length === 0 && overloaded === undefined,
-        missed,
-        ...(overloaded === undefined ? {} : { overloaded }),
-      };
-  }
+  const saturation = new Saturation(rate);
+  const missedIn = ({ figures }: Replicated): Objective[] =>
+    objectives.filter((one) => !isMet(one, figures[one.figure] as Estimate));
+  const extend = (soFar: Replicated, count: number): number => {
+    const close = objectives.filter((one) => isClose(one, soFar.figures[one.figure] as Estimate));
+    const isOverloaded = saturation.node !== undefined;
+    // A check has no interval, and the test for overload has a wide margin in few runs.
+    const hasTooFew =
+      count < USUAL_REPLICATIONS && (isOverloaded || metrics.some((name) => name.startsWith(CHECK_METRIC)));
+    const isMissed = missedIn(soFar).some((one) => !close.includes(one));
+    const isDecided = isMissed || (!hasTooFew && (close.length === 0 || isOverloaded));
+    return isDecided ? count : Math.min(most, count < USUAL_REPLICATIONS ? USUAL_REPLICATIONS : 2 * count);
+  };
+  const observe = (result: RunResult): void => saturation.add(result);
+  const replicated = replicate(scenario, params, { ...options, metrics }, { ...place, observe, extend });
+  const overloaded = saturation.node;
+  const missed = missedIn(replicated);
+  if (saturation.isTooShort && overloaded === undefined && missed.length === 0)
+    throw new ConfigError(
+      'scenario',
+      scenario.name,
+      'a longer duration: the run is too short for most of its jobs to finish',
+    );
+  return {
+    ...replicated,
+    load,
+    ...(typeof value === 'string' ? { value } : {}),
+    met: missed.length === 0 && overloaded === undefined,
+    missed,
+    ...(overloaded === undefined ? {} : { overloaded }),
+  };
 }
 
 /** Twice the half-width, because intervals of a few runs are too narrow near saturation and one wrong step misleads the bisection. */

@@ -121,6 +121,8 @@ export interface ConfigurationOptions {
   readonly forObjectives?: boolean;
   /** Called with the result of each run. */
   readonly observe?: (result: RunResult) => void;
+  /** @internal Receives the results so far, and returns the number of replications to continue to. */
+  readonly extend?: (soFar: Replicated, count: number) => number;
 }
 
 /**
@@ -131,7 +133,7 @@ export function replicate(
   scenario: Scenario,
   params: Readonly<Record<string, unknown>>,
   options: ReplicationOptions,
-  { known, overloaded = false, forObjectives = false, observe }: ConfigurationOptions = {},
+  { known, overloaded = false, forObjectives = false, observe, extend }: ConfigurationOptions = {},
 ): Replicated {
   const { seed, metrics: names = DEFAULT_METRICS, faults } = options;
   if (seed === '') throw new ConfigError('seed', seed, 'a non-empty string');
@@ -142,8 +144,13 @@ export function replicate(
   const intervals = new LatencyIntervals(names, warmUp);
   let notes: RunNotes = {};
   let last: RunResult | undefined;
-  for (let k = 1; k <= replicationsOf(options); k++) {
-    last = run(scenario, { seed: `${seed}/${k}`, params, ...(faults === undefined ? {} : { faults }), reruns: false });
+  const runNext = (): void => {
+    last = run(scenario, {
+      seed: `${seed}/${all.length + 1}`,
+      params,
+      ...(faults === undefined ? {} : { faults }),
+      reruns: false,
+    });
     answers[last.verdicts.length === 0 ? 'undecided' : last.status]++;
     notes = notesOf(last, notes);
     observe?.(last);
@@ -156,28 +163,36 @@ export function replicate(
         `less than the run's duration of ${durationText(last.engine.reached)}`,
       );
     all.push(new Map([...runMetrics(last, { warmUp, forObjectives }), ...checkMetrics(last, names)]));
-  }
-  const value = (one: RunMetrics, name: string): number => one.get(name) ?? (isTotal(name) ? 0 : NaN);
-  const runs = Object.fromEntries(names.map((name) => [name, all.map((one) => value(one, name))]));
-  const seen = known ?? new KnownMetrics();
-  for (const one of all) seen.add(one);
-  if (options.metrics !== undefined && !overloaded)
-    seen.check(known === undefined ? names : names.filter((name) => !isTotal(name)));
-  const measured = Object.entries(runs).map(([name, values]) => [
-    name,
-    intervals.estimate(
-      name,
-      values.filter((x) => !Number.isNaN(x)),
-    ),
-  ]);
-  return {
-    params: last?.params ?? {},
-    durations: [...names.filter(isDuration), ...(last?.durations ?? [])],
-    answers,
-    ...notes,
-    runs,
-    figures: Object.fromEntries(measured) as Replicated['figures'],
-    ...(intervals.areTooShort ? { narrow: true } : {}),
-    ...(course === undefined ? {} : { course: course.toJSON() }),
   };
+  const summarise = (): Replicated => {
+    const value = (one: RunMetrics, name: string): number => one.get(name) ?? (isTotal(name) ? 0 : NaN);
+    const runs = Object.fromEntries(names.map((name) => [name, all.map((one) => value(one, name))]));
+    const seen = known ?? new KnownMetrics();
+    for (const one of all) seen.add(one);
+    if (options.metrics !== undefined && !overloaded)
+      seen.check(known === undefined ? names : names.filter((name) => !isTotal(name)));
+    const measured = Object.entries(runs).map(([name, values]) => [
+      name,
+      intervals.estimate(
+        name,
+        values.filter((x) => !Number.isNaN(x)),
+      ),
+    ]);
+    return {
+      params: last?.params ?? {},
+      durations: [...names.filter(isDuration), ...(last?.durations ?? [])],
+      answers,
+      ...notes,
+      runs,
+      figures: Object.fromEntries(measured) as Replicated['figures'],
+      ...(intervals.areTooShort ? { narrow: true } : {}),
+      ...(course === undefined ? {} : { course: course.toJSON() }),
+    };
+  };
+  for (let count = replicationsOf(options); ;) {
+    while (all.length < count) runNext();
+    const soFar = summarise();
+    count = extend?.(soFar, count) ?? count;
+    if (count <= all.length) return soFar;
+  }
 }

@@ -10,14 +10,23 @@ export const uncounted = (scenario: Scenario): Scenario => ({
   build: (context) => scenario.build(Object.assign({ [UNCOUNTED]: true }, context)),
 });
 
-/** Returns a scenario that calls `count` after each of its runs. A world that is only built does not count. */
-export const countingRuns = (scenario: Scenario, count: () => void): Scenario => ({
-  ...scenario,
-  build(context) {
-    const world = context.world as World;
-    world.cleanUps.push(() => {
-      if (world.running && !(UNCOUNTED in context)) count();
-    });
-    return scenario.build(context);
-  },
-});
+/**
+ * Returns a scenario that calls `count` after each of its runs. A run is nested if a check of another one has asked for it.
+ * A world that is only built does not count.
+ */
+export function countingRuns(scenario: Scenario, count: (events: number, isNested: boolean) => void): Scenario {
+  let outermost: World | undefined;
+  return {
+    ...scenario,
+    build(context) {
+      const world = context.world as World;
+      const isNested = outermost?.running === true;
+      if (!isNested) outermost = world;
+      world.cleanUps.push(() => {
+        if (outermost === world) outermost = undefined;
+        if (world.running && !(UNCOUNTED in context)) count(world.dispatched, isNested);
+      });
+      return scenario.build(context);
+    },
+  };
+}

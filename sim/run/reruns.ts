@@ -8,6 +8,7 @@ import type { RunResult } from './result.ts';
 import type { RunOptions } from './run.ts';
 import { holds, type FinishedRun, type Scenario } from './scenario.ts';
 import { sharedBaseline } from './shared-baseline.ts';
+import { withWorld } from './with-world.ts';
 
 /** It is a parameter, because it calls these functions. */
 type Run = (scenario: Scenario, options: RunOptions) => RunResult;
@@ -63,11 +64,8 @@ export function verdictsWith(
   const params = { ...options.params, ...changed };
   const plain: RunOptions = { ...options, params, record: false, traffic: false, history: 'auto', reruns: false };
   const audits: Scenario['audits'] = (built) => scenario.audits?.(built).filter((one) => one.recordsMetrics) ?? [];
-  const build: Scenario['build'] = (context) => {
-    (context.world as World).isScreening = true;
-    return scenario.build(context);
-  };
-  return unlessAborted({ ...scenario, audits, build }, plain, run)?.verdicts ?? [];
+  const screened = withWorld({ ...scenario, audits }, (world) => (world.isScreening = true));
+  return unlessAborted(screened, plain, run)?.verdicts ?? [];
 }
 
 /** Applies the `review` of a scenario, if it has one. */
@@ -80,14 +78,12 @@ export function reviewed(
   const { scenario, healedAt } = finished;
   if (scenario.review === undefined || healedAt === undefined) return verdicts;
   const repeat: FinishedRun['repeat'] = (changed, faults) => {
-    const build: Scenario['build'] = (context) => {
-      const world = context.world as World;
+    const screened = withWorld(changed, (world) => {
       world.isScreening = true;
       world.guards.watchesInputs = false;
-      return changed.build(context);
-    };
+    });
     const plain: RunOptions = { ...options, faults, owedFrom: healedAt, record: false, traffic: false, reruns: false };
-    return run({ ...changed, build, expect: holds }, plain).verdicts;
+    return run({ ...screened, expect: holds }, plain).verdicts;
   };
   return scenario.review(verdicts, { ...finished, healedAt, repeat });
 }

@@ -1,16 +1,18 @@
 /** A complete fault search: runs fault schedules, shrinks and groups the failures, and summarises the results. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { countingRuns } from '../run/counting-runs.ts';
+import { ConfigError } from '../base/errors.ts';
+import { wholeNumber } from '../base/numbers.ts';
 import type { Scenario } from '../run/scenario.ts';
+import { Coordinator } from './coordinator.ts';
 import { parseKnownFindings, type KnownFinding } from './known/known-finding.ts';
 import { preferringNew } from './known/prefer-new.ts';
 import { selectKnown } from './known/select.ts';
-import { triaged, type TriagedOutcome } from './known/triage.ts';
-import { Findings } from './results/findings.ts';
-import { investigate, runnerFor } from './results/investigate.ts';
-import { SEARCH_OPTIONS, SearchSpace, searchSchedules, type SearchOptions } from './strategies/search.ts';
+import type { TriagedOutcome } from './known/triage.ts';
+import { SEARCH_OPTIONS, SearchSpace, type SearchOptions } from './strategies/search.ts';
 import { groupKeysOf, type Finding, type SearchSummary } from './results/summary.ts';
-import { emptySummary, Tally } from './results/tally.ts';
+import { subjectOf } from './results/tally.ts';
+import { investigateFailure, runSchedule } from './tasks.ts';
+import { defaultBudget } from './trials/shrink-budget.ts';
 
 /** The options of `explore`. */
 export interface ExploreOptions extends SearchOptions {
@@ -31,6 +33,12 @@ export interface ExploreOptions extends SearchOptions {
    */
   readonly bail?: boolean;
   /**
+   * Whether to search as `orrery search` does without a budget: end soon after the last new kind of failure, and shrink
+   * only one example of each. Findings are then yielded before that last step, and most outcomes have no digest.
+   * @defaultValue `false`
+   */
+  readonly stopEarly?: boolean;
+  /**
    * Accepted findings, as in `orrery.known.yaml`. The search continues past them, and counts them in `known`.
    * @defaultValue `[]`
    */
@@ -42,6 +50,7 @@ const EXPLORE_OPTIONS: OptionFields<ExploreOptions> = {
   minimiseRuns: true,
   futures: true,
   bail: true,
+  stopEarly: true,
   known: true,
 };
 
@@ -62,35 +71,48 @@ export function* explore(
   stop: () => boolean = () => false,
 ): Generator<SearchEvent, SearchSummary, void> {
   checkOptions(options, EXPLORE_OPTIONS, 'explore');
-  const { minimiseRuns, futures, bail = false, known: given = [], ...searched } = options;
+  const { minimiseRuns: budget, futures = 0, bail, stopEarly = false, known: given = [], ...searched } = options;
+  const { seed, params, profile, strategy, from = 0, count = Infinity, step = 1 } = searched;
+  if (bail && stopEarly)
+    throw new ConfigError('explore.stopEarly', true, 'false with bail, which stops at the first finding');
   const all = parseKnownFindings(given, 'explore.known');
   const known = all.filter((entry) => entry.scenario === scenario.name);
-  const { seed, params, profile, strategy } = searched;
-  const empty = emptySummary(scenario, seed, params, [profile], strategy);
+  const subject = subjectOf(scenario, seed, params, [profile], strategy);
   const space = new SearchSpace(
     preferringNew(scenario, () => known),
     searched,
   );
-  const { nodes } = space.nemesis.topology;
-  const findings = new Findings({ nodes, minimised: minimiseRuns !== 0 });
-  const tally = new Tally(all.length > 0 ? selectKnown(all, scenario, nodes, (i) => `explore.known[${i}]`) : undefined);
-  let simulated = 0;
-  const counting = countingRuns(space.scenario, () => simulated++);
-  for (const drawn of searchSchedules(counting, searched, stop)) {
-    const runs = runnerFor(space, drawn.seed);
-    const outcome = triaged(drawn, space, runs, known);
-    tally.add({ ...outcome, reruns: Math.max(0, simulated + runs.count - 1) });
-    simulated = 0;
-    findings.add(outcome);
-    yield { kind: 'schedule', outcome };
-    for (let [next] = findings.wanted(1, false); next !== undefined; [next] = findings.wanted(1, false)) {
-      const seen = new Set(findings.found.flatMap(groupKeysOf));
-      findings.answer(next, investigate(space, outcome, next.property, { minimiseRuns, futures, stop, known }));
-      const fresh = findings.found.find((one) => !groupKeysOf(one).some((key) => seen.has(key)));
-      if (fresh === undefined) continue;
-      yield { kind: 'finding', finding: fresh };
-      if (bail) return tally.summary(empty, findings);
+  const { topology } = space.nemesis;
+  const { nodes } = topology;
+  const limits = {
+    minimiseRuns: budget ?? defaultBudget(topology),
+    futures,
+    countsEvents: stopEarly && budget === undefined,
+  };
+  const search = new Coordinator({
+    nodes,
+    count: Math.ceil(count),
+    from: wholeNumber(from, 'from', { min: 0 }),
+    step: wholeNumber(step, 'step'),
+    minimised: budget !== 0,
+    ...(stopEarly && { stopsEarly: true, objectives: space.objectives }),
+    known: all.length > 0 ? selectKnown(all, scenario, nodes, (i) => `explore.known[${i}]`) : undefined,
+  });
+  const { findings } = search;
+  for (let task = search.next(); task !== undefined; task = search.next()) {
+    if (typeof task === 'number') {
+      if (stop() || task >= space.size) search.isStopped = true;
+      const outcomes = search.isStopped ? [] : [runSchedule(space, task, { needsDigest: !stopEarly, known })];
+      for (const { outcome } of search.addBatch(outcomes)) yield { kind: 'schedule', outcome };
+      continue;
     }
+    const seen = new Set(findings.found.flatMap(groupKeysOf));
+    const request = { ...task, ...limits, schedule: findings.scheduleOf(task) };
+    findings.answer(task, investigateFailure(space, request, { stop, known }));
+    const fresh = findings.found.find((one) => !groupKeysOf(one).some((key) => seen.has(key)));
+    if (fresh === undefined || task.stage === 'example') continue;
+    yield { kind: 'finding', finding: fresh };
+    if (bail) break;
   }
-  return tally.summary(empty, findings);
+  return search.summary(subject);
 }

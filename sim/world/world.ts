@@ -108,6 +108,8 @@ export class World {
   inStep = false;
   /** @internal */
   runningFlow: FlowRun | undefined = undefined;
+  /** @internal The number of events so far. */
+  dispatched = 0;
   /** @internal The index of the node whose message the running code handles, or −1. */
   sender = -1;
   /** @internal */
@@ -253,6 +255,7 @@ export class World {
   dispatch(): void {
     const { queue } = this;
     const { kind, node: index } = queue;
+    this.dispatched++;
     if (this.tracer !== undefined) this.record();
     if (this.traffic !== undefined) this.traffic.tick();
     if (this.checkTimers !== undefined) this.checkTimers.fireUntil(queue.now);

@@ -2,8 +2,9 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { mergeFindings } from '../../cli/search/shards/merge-findings.ts';
-import { FailureLog, joinedRecords, type ShardRecord } from '../../cli/search/files/shard-record.ts';
+import { groupFailures, joinedRecords, type ShardRecord } from '../../cli/search/files/shard-record.ts';
 import type { Finding } from '../../sim/index.ts';
+import { NO_COVERAGE } from '../../sim/search/coverage/coverage.ts';
 import { Findings, type Examined, type FailedSchedule, type Wanted } from '../../sim/search/results/findings.ts';
 
 const CAUSES = ['crash@store', 'pause@store', 'partition@client+store', 'slow@client'];
@@ -41,9 +42,7 @@ function searched(failures: readonly FailedSchedule[]): Findings {
 }
 
 function recordOf(failures: readonly FailedSchedule[]): ShardRecord {
-  const log = new FailureLog();
-  for (const one of failures) log.add(one);
-  return { minimiseRuns: 300, futures: 0, failures: log.failures, examined: searched(failures).examined };
+  return { minimiseRuns: 300, futures: 0, failures: groupFailures(failures), examined: searched(failures).examined };
 }
 
 test('merged shards have the same findings, examples and counts as an unsharded search', async () => {
@@ -54,16 +53,16 @@ test('merged shards have the same findings, examples and counts as an unsharded 
       const records = Array.from({ length: shards }, (_, shard) =>
         recordOf(failures.filter(({ index }) => index % shards === shard)),
       );
-      const merged = await mergeFindings(records.reduce(joinedRecords), {
-        wasEnded: false,
-        lookInto: async (wanted) => examinedOf(failures[wanted.index] as FailedSchedule, wanted),
+      const file = { unexamined: 0, parts: [], schedules: 0, events: 0, extraRuns: 0, coverage: NO_COVERAGE };
+      const investigate = async (wanted) => {
+        const { finding, runs } = examinedOf(failures[wanted.index] as FailedSchedule, wanted);
+        return { begun: true, finding, runs };
+      };
+      const { findings } = await mergeFindings(file, records.reduce(joinedRecords), {
+        workers: { size: 3, investigate },
       });
-      expect(merged).toEqual({
-        findings: whole.found,
-        notReproduced: whole.notReproduced,
-        extraRuns: whole.runs,
-        unexamined: 0,
-      });
+      const resultOf = ({ found, notReproduced, runs, unexamined }) => ({ found, notReproduced, runs, unexamined });
+      expect(resultOf(findings)).toEqual(resultOf(whole));
     }),
   );
 });

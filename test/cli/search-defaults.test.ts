@@ -1,7 +1,10 @@
 /** `orrery search` without a budget: its groups, its early stop, its count of runs, and Ctrl-C. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { bundledScenarios } from '../../scenarios/index.ts';
+import { explore, profileNamed } from '../../sim/index.ts';
+import { totalOf } from '../../sim/search/trials/run-counter.ts';
 import { checksOf, searchIn, searchResults } from '../support/search-command.ts';
 import { startOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
@@ -73,8 +76,40 @@ test.each([
   ['--schedules 8 --futures 2 --check-determinism', {}],
   ['--schedules 20', accepting({ check: CHECKS[0], faults: ['crash on db'] })],
 ])('a search with "%s" and %j counts every simulation @slow', (line, files) => {
-  const { cwd, file } = line === '' ? plain() : fragile(`${line} --jobs 1`, files);
-  expect(file.schedules + file.extraRuns).toBe(readFileSync(join(cwd, 'runs')).length);
+  const { cwd, file, page } = line === '' ? plain() : fragile(`${line} --jobs 1`, files);
+  const simulated = readFileSync(join(cwd, 'runs')).length;
+  expect([file.schedules + file.extraRuns, totalOf(file.runsByPurpose).runs]).toEqual([simulated, simulated]);
+  expect(file.runsByPurpose.schedule).toEqual({ runs: file.schedules, events: file.events });
+  expect(file.runsByPurpose.unrecorded).toBeUndefined();
+  expect(readFileSync(page.replace(/html$/, 'md'), 'utf8')).toContain(`| total | ${simulated} |`);
+});
+
+test.each([
+  ['--schedules 12', { count: 12 }],
+  ['', { count: 1000, stopEarly: true }],
+])('the command with "%s" and explore with %j have the same findings and counts @slow', (line, options) => {
+  const { file } = searchIn(folder(), `double-charge --profile mixed --jobs 2 ${line}`);
+  const scenario = bundledScenarios.find(({ name }) => name === 'double-charge');
+  const events = explore(scenario, { seed: '1', profile: profileNamed('mixed'), ...options });
+  let step = events.next();
+  while (!step.done) step = events.next();
+  // Only the command writes reports.
+  const { report, ...runsByPurpose } = file.runsByPurpose;
+  const { findings, ...summary } = JSON.parse(JSON.stringify(step.value));
+  expect({ ...file, runsByPurpose, extraRuns: file.extraRuns - report.runs }).toMatchObject(summary);
+  expect(runsByPurpose).toEqual(summary.runsByPurpose);
+  expect(findings.length).toBeGreaterThan(1);
+  expect(file.findings).toMatchObject(findings);
+});
+
+test('the example of a long run gets a quick page, unless --pages says otherwise @slow', () => {
+  const sizeWith = (flag) => {
+    const { cwd, pages } = searchIn(folder(), `gray-failure-round-robin --bail --no-shrink --jobs 1 ${flag}`);
+    return statSync(join(cwd, 'orrery-report', pages[0])).size;
+  };
+  const usual = sizeWith('');
+  expect(usual).toBe(sizeWith('--pages quick'));
+  expect(usual).not.toBe(sizeWith('--pages recorded'));
 });
 
 // Loading the project's scenario starts esbuild's child process, which receives the signal too.

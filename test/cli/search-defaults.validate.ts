@@ -20,12 +20,19 @@ test('the split brain is one failure of three checks', () => {
   ]);
 });
 
-test('the URL shortener has stale reads from its database and its cache, an outage, and one table of SLO misses', () => {
+test('the URL shortener has stale reads, and one table of SLO misses', () => {
   const { groups } = search('url-shortener -p links.read-from=primary');
-  expect(groups.map(({ impact }) => impact)).toEqual(['safety', 'outage', 'slo']);
-  const triggers = groups[0].findings.map(({ targets }) => targets.map(({ component }) => component).join());
-  expect(triggers).toEqual(expect.arrayContaining(['links', 'api,redis']));
-  expect(groups[2].findings.filter(({ minimising }) => !minimising.isTriggerOnly)).toHaveLength(1);
+  expect(groups.map(({ impact }) => impact)).toEqual(['safety', 'slo']);
+  expect(groups[1].findings.filter(({ minimising }) => !minimising.isTriggerOnly)).toHaveLength(1);
+});
+
+test('an asynchronous failover is one failure, with a hint, and only its own faults are its targets', () => {
+  const { groups, stdout } = search(`${resolve('test/fixtures/designs/search-shop.yaml')} --seed 53d86c15`);
+  const losses = groups.filter(({ example }) => example.property === 'writes');
+  expect(losses.map(({ example }) => example.schedule.length)).toEqual([1]);
+  expect(losses[0].example.targets.map(({ component }) => component)).toEqual(['db']);
+  expect(stdout).toContain('replicas: 1, semi-sync');
+  expect(stdout).not.toMatch(/^ +(\w+, )*users +(partition|bandwidth)/m);
 });
 
 test('nine of ten schedules of a design with only a recovery check evaluate it', () => {

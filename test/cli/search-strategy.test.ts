@@ -8,7 +8,7 @@ import { mergeSearchFiles, parseSearchFile, type SearchFile } from '../../cli/se
 import { Heartbeat } from '../../cli/host/watchdog.ts';
 import { canonicalJson, defineScenario, holds, profileNamed, SearchSpace, textDigest } from '../../sim/index.ts';
 import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
-import { emptySummary } from '../../sim/search/results/tally.ts';
+import { emptySummary } from '../support/empty-summary.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';

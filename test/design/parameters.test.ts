@@ -227,6 +227,18 @@ components:
     expect(probes.at(-1)?.figures['latency.mean']?.n).toBe(20);
   });
 
+  test('takes two runs far from the limit, and continues them close to it @slow', () => {
+    const { probes } = search({ precision: 0.1, replications: 2, maxReplications: 20 }, 'latency.mean <= 20.5ms');
+    const runs = probes.map((probe) => probe.runs['latency.mean']);
+    const far = search({ to: '25/s', replications: 2, maxReplications: 20 }, 'latency.mean <= 10s').probes;
+    expect([far[0].runs['latency.mean'].length, runs.at(-1).length]).toEqual([2, 20]);
+    const [whole] = search(
+      { from: probes.at(-1).value, to: '60/s', replications: 20, precision: 0.9 },
+      'latency.mean <= 20.5ms',
+    ).probes;
+    expect(runs.at(-1)).toEqual(whole.runs['latency.mean']);
+  });
+
   test('is found below the written service time, which stays exponential', () => {
     const { probes, answer } = search({ load: 'api.service-time', precision: 0.1 }, 'latency.mean <= 5ms');
     expect(answer.highest).toBeGreaterThan(3_500);

@@ -1,5 +1,4 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import { withoutSparedRoles } from '../../cli/search/coordinator/spared-roles.ts';
 import { faultRole } from '../../explain/facts/fault-role.ts';
 import { faultWindow } from '../../explain/facts/fault-window.ts';
 import { headline } from '../../explain/facts/headline.ts';
@@ -65,10 +64,4 @@ test('a search gives the reason why a check was not evaluated', () => {
   expect(notEvaluatedTexts({ coverage: { unjudged: { linearizable: 3 }, mixes } })).toEqual([
     expect.stringMatching(/no operation succeeded.* 3 schedules/),
   ]);
-});
-
-test('a search expects no faults on a role whose nodes are all spared', () => {
-  const summary = { reach: { client: ['pause'], server: ['pause'] }, restrictions: { sparedNodes: ['users', 'a'] } };
-  const nodes = Object.entries({ users: 'client', a: 'server', b: 'server' }).map(([id, role]) => ({ id, role }));
-  expect(withoutSparedRoles(summary, nodes).reach).toEqual({ client: [], server: ['pause'] });
 });

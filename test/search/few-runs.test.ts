@@ -17,6 +17,7 @@ import {
   scheduleJson,
   SearchSpace,
 } from '../../sim/index.ts';
+import { findNew, runnerFor } from '../../sim/search/results/investigate.ts';
 
 const FAULTS = [
   pause({ node: 'b', at: '1s', for: '1s' }),
@@ -79,7 +80,11 @@ function system({
   const scenario = wrap(defined);
   const space = new SearchSpace(scenario, { seed: 's', profile: profileNamed('mixed') });
   const outcome = { index: 0, seed: 's', schedule: scheduleJson(schedule(FAULTS)), violated: ['one', 'two'], ways: [] };
-  return { scenario, ends, look: (options = {}, check = 'one') => investigate(space, outcome, check, options) };
+  const look = ({ repeat, ...options } = {}, property = 'one') => {
+    if (repeat === undefined) return investigate(space, outcome, property, options);
+    return { finding: findNew({ space, runs: runnerFor(space, 's', repeat), property, options }, outcome) };
+  };
+  return { scenario, ends, look };
 }
 
 describe('a failure of programs', () => {
@@ -117,7 +122,11 @@ describe('a failure of programs', () => {
   test('is confirmed by the caller’s run, and by a plain one if that differs', () => {
     const [alike, differing] = [system(), system()];
     const { finding } = alike.look({ repeat: (earlier) => earlier });
-    expect(differing.look({ repeat: (earlier) => ({ ...earlier, digest: '0' }) }).finding).toEqual(finding);
+    const minimising = { ...finding.minimising, runs: finding.minimising.runs + 1 };
+    expect(differing.look({ repeat: (earlier) => ({ ...earlier, digest: '0' }) }).finding).toEqual({
+      ...finding,
+      minimising,
+    });
     expect(differing.ends.length).toBe(alike.ends.length + 1);
   });
 

@@ -1,12 +1,13 @@
-/** How findings form groups, when a search stops, and which failures it shrinks. */
+/** How findings form groups, and which failures a search shrinks. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { searchMarkdown, searchText } from '../../reports/index.ts';
+import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
+import { groupEntries } from '../../reports/search/failure-groups.ts';
 import { searchReport } from '../../reports/search/search-report.ts';
 import { NO_COVERAGE } from '../../sim/search/coverage/coverage.ts';
-import { EarlyStop } from '../../sim/search/results/early-stop.ts';
 import { Findings } from '../../sim/search/results/findings.ts';
 import { failureGroups } from '../../sim/search/results/groups.ts';
+import { totalOf } from '../../sim/search/trials/run-counter.ts';
 
 const finding = (property, fields = {}) => ({
   property,
@@ -45,17 +46,6 @@ test.each([
   );
 });
 
-test('only a new check or a new kind of violation postpones the early stop', () => {
-  const stop = new EarlyStop('models');
-  const endAfter = (index, property, way) => {
-    stop.add({ index, violated: [property], ways: [way] });
-    return stop.end;
-  };
-  expect(stop.end).toBe(Infinity);
-  expect([endAfter(9, 'a', ''), endAfter(19, 'a', 'lost'), endAfter(89, 'a', '')]).toEqual([110, 110, 110]);
-  expect([endAfter(99, 'a', 'twice'), endAfter(149, 'b', '')]).toEqual([150, 250]);
-});
-
 /** Answers the last of `workers` wanted failures at a time. Shrinking keeps the first cause, and takes 20 runs. */
 function investigated(failures, options, workers) {
   const findings = new Findings({ nodes: [], minimised: true, ...options });
@@ -76,7 +66,7 @@ function investigated(failures, options, workers) {
   findings.close();
   while (work());
   const { found, runs, unexamined } = findings;
-  return { found, runs, unexamined };
+  return { found, runs: totalOf(runs).runs, unexamined };
 }
 
 test.each([{ isFrugal: true }, { objectives: ['a', 'b'] }])(
@@ -147,6 +137,21 @@ describe('the report', () => {
     const experiments = { executions: 9, tested: [], untested: [], harmless: [], warnings: [], checks };
     const { overview } = searchReport(entryOf([], { verdicts: {} }, { experiments }));
     expect(overview.checks.map(({ status }) => status)).toEqual(['accepted', 'undecided', 'held']);
+  });
+
+  test('of an early stop shows no check as passed, and names those without a verdict', () => {
+    const coverage = { verdicts: { a: { held: 1, violated: 9 }, b: { held: 7, violated: 0 } }, checks: { quiet: {} } };
+    const pageOf = (fields) => searchPage(entryOf([finding('a')], coverage, fields), { style: '' });
+    expect(pageOf({})).toContain('<span class="mark held');
+    expect(pageOf({ stoppedEarly: true })).not.toContain('<span class="mark held');
+    expect(searchText(entryOf([finding('a')], coverage, { stoppedEarly: true }))).toMatch(/no verdict yet +quiet/);
+  });
+
+  test('lists a fault on the clients as a trigger only for an SLO that has no other', () => {
+    const miss = (check, place) =>
+      finding(check, { ...slo, patterns: [`crash on ${place}`], affectsClients: place !== 'db' });
+    const [{ triggers }] = groupEntries(entryOf([miss('a', 'db'), miss('a', 'users'), miss('b', 'bots')]).findings);
+    expect(triggers.map(({ name }) => name)).toEqual(['crash on db', 'crash on bots']);
   });
 
   test('calls only those checks and cells held that have held and never failed', () => {

@@ -34,7 +34,8 @@ import { matches, parseFaultPattern, patternsOf } from '../../sim/search/known/f
 import { selectKnown } from '../../sim/search/known/select.ts';
 import { triaged } from '../../sim/search/known/triage.ts';
 import { Findings } from '../../sim/search/results/findings.ts';
-import { outcomeFrom } from '../../sim/search/strategies/search.ts';
+import { outcomeFrom } from '../../sim/search/coverage/outcome.ts';
+import { investigateFailure } from '../../sim/search/tasks.ts';
 import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 
 const CHECK = 'no job runs twice';
@@ -93,7 +94,8 @@ function triage(scenario: Scenario, faults: object[], known: KnownFinding[], min
   const drawn = outcomeFrom(0, trial, runs.of(trial), false);
   const outcome = triaged(drawn, space, runs, known);
   const [property] = outcome.violated;
-  const { finding } = property ? investigate(space, drawn, property, { known, minimiseRuns }) : { finding: undefined };
+  const request = { index: 0, property, schedule: drawn.schedule, minimiseRuns, futures: 0 };
+  const { finding } = property ? investigateFailure(space, request, { known }) : {};
   return { known: outcome.known, property, finding, needs: finding?.identities?.[0]?.faults, runs: runs.count };
 }
 

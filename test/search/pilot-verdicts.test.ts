@@ -19,7 +19,7 @@ import { readParams } from '../../sim/run/params.ts';
 import { evaluatedPilotRun } from '../../sim/run/pilot-verdicts.ts';
 import { resolveLimits } from '../../sim/faults/nemesis/limits.ts';
 import { Reactor } from '../../sim/faults/nemesis/reactor.ts';
-import { outcomeFrom } from '../../sim/search/strategies/search.ts';
+import { outcomeFrom } from '../../sim/search/coverage/outcome.ts';
 import { attempt } from '../../sim/search/trials/trial.ts';
 
 const ticker = defineActor({
@@ -134,8 +134,8 @@ describe('a reactive search', () => {
 
   test.each([
     [true, [2, 1, 1, 1]],
-    [false, [2, 2, 2, 2]],
-  ])('reruns only its sample and failures: the check returns %s', (answer, expected) => {
+    [false, [2, 1, 1, 1]],
+  ])('reruns only its sample: the check returns %s', (answer, expected) => {
     let runs = 0;
     const scenario = tickers(
       () => [always('x', () => answer)],

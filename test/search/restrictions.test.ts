@@ -4,7 +4,7 @@ import { parseSearchFile } from '../../cli/search/files/search-file.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import { excludedFaults } from '../../reports/search/restriction-texts.ts';
 import { defineScenario, holds, profileNamed, s, type NemesisLimits, type SearchSummary } from '../../sim/index.ts';
-import { emptySummary } from '../../sim/search/results/tally.ts';
+import { emptySummary } from '../support/empty-summary.ts';
 import { defineModel } from '../../sim/world/actor.ts';
 
 const ROLES = { web1: 'web', web2: 'web', db: 'store', ann: 'client' };
@@ -95,4 +95,9 @@ describe('a restricted search', () => {
     expect(excludedFaults(read({ ...file, restrictions: undefined }))).toEqual([]);
     expect(() => read({ ...file, restrictions: { ...NONE, sparedNodes: 3 } })).toThrow('restrictions.sparedNodes');
   });
+});
+
+test('a search expects no faults on a role whose nodes are all spared', () => {
+  const { reach } = summaryOf({ limits: { spare: ['db', 'web1'] } }, 'pauses');
+  expect(reach).toMatchObject({ store: [], web: ['pause'] });
 });

@@ -6,6 +6,7 @@ import { bundledScenarios } from '../../scenarios/index.ts';
 import { crash, investigate, profileNamed, schedule, SearchSpace } from '../../sim/index.ts';
 import { countingRuns } from '../../sim/run/counting-runs.ts';
 import { necessityOf } from '../../sim/search/shrinking/necessity.ts';
+import { runSchedule } from '../../sim/search/tasks.ts';
 import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 
 test.each([0, 15])(
@@ -79,4 +80,19 @@ test('a storm does not count as held for its targets if it has skipped an SLO @s
       .filter(({ coverage }) => coverage.faultTimes?.storms)
       .some(({ coverage }) => Object.values(coverage.targets.db ?? {}).some(({ held }) => held > 0));
   expect([heldIn('recovery: within 5s'), heldIn('recovery: within 5s, p99: 2s')]).toEqual([true, false]);
+});
+
+test('a latency SLO does not make a reactive schedule run twice', () => {
+  const text = `question: Is it fast?
+duration: 5s
+components:
+  buyers: { type: clients, rate: 10/s, calls: db }
+  db: { type: server }
+checks: [p99 < 200ms]`;
+  const options = { seed: '1', profile: profileNamed('pauses'), strategy: 'reactive', freeze: false };
+  const space = new SearchSpace(scenarioOf(parseDesign(text, 'shop').design), options);
+  for (const index of [1, 2, 3]) {
+    const { runsByPurpose, events } = runSchedule(space, index, { needsDigest: false });
+    expect(runsByPurpose).toEqual({ schedule: { runs: 1, events } });
+  }
 });

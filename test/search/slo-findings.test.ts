@@ -15,9 +15,9 @@ import {
   SearchSpace,
 } from '../../sim/index.ts';
 import { Findings } from '../../sim/search/results/findings.ts';
-import { outcomeFrom } from '../../sim/search/strategies/search.ts';
+import { outcomeFrom } from '../../sim/search/coverage/outcome.ts';
 import { groupFindings } from '../../sim/search/results/summary.ts';
-import { emptySummary } from '../../sim/search/results/tally.ts';
+import { emptySummary } from '../support/empty-summary.ts';
 import { attempt } from '../../sim/search/trials/trial.ts';
 import { parse } from 'valibot';
 import { designOf } from '../support/run-design.ts';

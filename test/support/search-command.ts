@@ -18,7 +18,7 @@ export function searchResults(cwd) {
 }
 
 export function searchIn(cwd, line, env = {}) {
-  const args = ['search', ...line.split(' ').filter(Boolean), '--seed', '1'];
+  const args = ['search', ...line.split(' ').filter(Boolean), ...(line.includes('--seed') ? [] : ['--seed', '1'])];
   const options = { cwd, env: { ...process.env, ...env } };
   const { status, stdout, stderr } = runOrrery(args, options);
   if (status === 2) throw new Error(stderr);

@@ -1,5 +1,6 @@
 /** Compares two runs of one schedule and finds where they diverge. */
 import { firstDivergence, type Divergence } from '../../../sim/index.ts';
+import { addCounts, type RunCounts } from '../../../sim/search/trials/run-counter.ts';
 import type { Recording } from './search-task.ts';
 
 export interface Repeated {
@@ -7,8 +8,8 @@ export interface Repeated {
   readonly divergence?: Divergence;
   /** The digest of the fresh worker's run, or '' if that run threw an error. */
   readonly digest: string;
-  /** The number of simulations, including a pilot run. */
-  readonly runs: number;
+  /** The simulations, including a pilot run. */
+  readonly runs: RunCounts;
   /** The host APIs that the scenario's programs accessed, with source locations. It is absent if there were none. */
   readonly reached?: readonly string[];
 }
@@ -20,7 +21,7 @@ export function compareRecordings(reused: Recording, fresh: Recording): Repeated
   return {
     ...(divergence === undefined ? {} : { divergence }),
     digest,
-    runs: (reused.runs ?? 1) + (fresh.runs ?? 1),
+    runs: addCounts([reused.runs ?? {}, fresh.runs ?? {}]),
     ...reached,
   };
 }

@@ -6,7 +6,8 @@ import type { Code } from './code-digest.ts';
 import type { SearchSetting } from './search-task.ts';
 import type { Workers } from './workers.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
-import type { KnownSummary } from '../../../sim/search/known/known-finding.ts';
+import type { CoordinatorOptions } from '../../../sim/search/coordinator.ts';
+import type { InvestigationBudget } from '../../../sim/search/trials/shrink-budget.ts';
 import type { Coverage } from '../../../sim/search/coverage/coverage.ts';
 
 export interface Shard {
@@ -25,7 +26,7 @@ export interface SavedRepro {
   readonly repro: Repro;
 }
 
-export interface SearchPlan {
+export interface SearchPlan extends Pick<CoordinatorOptions, 'bail' | 'stopsEarly' | 'known'>, InvestigationBudget {
   readonly one: LoadedScenario;
   readonly seed: string;
   /** The parameters, as `readParams` returns them. */
@@ -45,21 +46,11 @@ export interface SearchPlan {
   /** The part of `time` that the exploration has used. */
   readonly timeSpent?: number;
   readonly jobs: number;
-  /** Whether to stop at the first failure. */
-  readonly bail: boolean;
-  /** Whether a failed search ends once it finds nothing new, and spends few runs on further triggers. */
-  readonly stopsEarly?: boolean;
-  /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
-  readonly minimiseRuns: number;
-  /** The number of re-randomised runs at each point of a finding's inevitability curve. 0 disables the curve. */
-  readonly futures: number;
   /** The wall-clock timeout of one run, in milliseconds. */
   readonly limit: number;
   /** The request sequences that the schedules replay, and the coverage of the run that has found them. */
   readonly sequences?: readonly RequestSequence[] | undefined;
   readonly explored?: Coverage | undefined;
-  /** The scenario's known findings, if the project has a file of them. */
-  readonly known?: KnownSummary | undefined;
   /** Whether experiments precede the schedules. */
   readonly hasExperiments?: boolean;
   /** Identifies the code, if the search is a shard or uses a fleet. */

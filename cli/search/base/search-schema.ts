@@ -5,6 +5,7 @@ import { experimentSchema } from '../../../sim/run/sequences-schema.ts';
 import { CALL_FAILURES, CALL_STATUSES } from '../../../sim/search/coverage/call-coverage.ts';
 import { FAULT_FAMILIES } from '../../../sim/faults/nemesis/family.ts';
 import { IMPACTS } from '../../../sim/search/results/groups.ts';
+import { RUN_PURPOSES } from '../../../sim/search/trials/run-counter.ts';
 import { ACTOR_WARNING_CODES } from '../../../sim/world/actor-warning.ts';
 
 const WHOLE = 'an integer of at least 0';
@@ -15,6 +16,8 @@ const share = v.pipe(
   v.maxValue(1, 'a number from 0 to 1'),
 );
 const counts = recordOf(count);
+export const runCounts = v.record(v.picklist(RUN_PURPOSES), v.object({ runs: count, events: count }));
+export const runsByPurpose = v.optional(runCounts);
 export const schedule = v.array(recordOf(v.unknown()));
 
 /** Files of 0.5.0 lack these fields. */
@@ -188,6 +191,7 @@ export const finding = v.looseObject({
       text: v.string(),
       fault: recordOf(v.unknown()),
       without: v.picklist(['passes', 'still fails', 'other failure', 'undecided', 'not tested']),
+      hasSameCheck: v.optional(v.literal(true)),
       isKnown: v.optional(v.boolean()),
       timing: v.optional(v.string()),
     }),

@@ -21,6 +21,9 @@ import {
 import { identityOf, type FindingIdentity, type KnownSummary } from '../../../sim/search/known/known-finding.ts';
 import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import type { Wanted } from '../../../sim/search/results/findings.ts';
+import type { Investigated } from '../../../sim/search/results/investigate.ts';
+import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
+import type { RunCounts } from '../../../sim/search/trials/run-counter.ts';
 import type { StrategyChoice } from '../../args/order-options.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import type { Uses } from '../../load/uses.ts';
@@ -56,6 +59,19 @@ export interface SearchSetting {
   /** A shared integer that holds the stop level (see Stop). */
   readonly stop: SharedArrayBuffer;
 }
+
+/** Returns the settings of a scenario's workers. Those of a fault search are in `fields`. */
+export const settingOf = (
+  { scenario, bundle, file }: LoadedScenario,
+  fields: Pick<SearchSetting, 'seed' | 'params'> & Partial<SearchSetting>,
+): SearchSetting => ({
+  scenario: scenario.name,
+  ...(bundle !== undefined && file !== undefined && { source: { bundle, file } }),
+  profiles: [],
+  strategy: 'random',
+  stop: new SharedArrayBuffer(4),
+  ...fields,
+});
 
 /** Returns the setting for known findings. It omits their reasons, which do not affect any run. */
 export const knownSetting = (known: KnownSummary | undefined): Pick<SearchSetting, 'known'> =>
@@ -96,18 +112,6 @@ export interface Batch {
   readonly again?: boolean;
 }
 
-/** A request to shrink the violation of one check in one schedule. */
-export interface InvestigationRequest extends Wanted {
-  /** The schedule's faults, if they are known. Generating them again may take a pilot run. */
-  readonly schedule?: ScheduleJson | undefined;
-  /**
-   * The maximum number of runs for shrinking. With 0, the failure is reported unshrunk and the stop flag is ignored.
-   */
-  readonly minimiseRuns: number;
-  /** The number of re-randomised runs at each point of the inevitability curve. 0 disables the curve. */
-  readonly futures: number;
-}
-
 /** A failure of a schedule, or one that an experiment has proven. */
 export type Failure = Wanted & Pick<Finding, 'experiment'>;
 
@@ -144,13 +148,9 @@ export interface Schedules extends Observed {
   readonly took: number;
 }
 
-export interface Investigation extends Observed {
-  /** False if the search stopped before the investigation started. */
+export interface Investigation extends Observed, Investigated {
+  /** False if the search stopped before the investigation started. One without shrinking always starts. */
   readonly begun: boolean;
-  /** The finding. It is absent if the violation did not reproduce. */
-  readonly finding?: Finding;
-  /** The number of runs used. */
-  readonly runs: number;
 }
 
 /** The result of one run of the experiments. */
@@ -190,8 +190,8 @@ export interface OrderResult {
   readonly events: number;
 }
 
-/** A traced run, or the error that it threw, with its faults and the number of simulations that it took. */
-export type Recording = { readonly schedule: ScheduleJson; readonly runs?: number } & (
+/** A traced run, or the error that it threw, with its faults and the simulations that it took. */
+export type Recording = { readonly schedule: ScheduleJson; readonly runs?: RunCounts } & (
   | {
       readonly result: RunResult;
       /** The host APIs that the scenario's programs accessed. */
@@ -220,7 +220,8 @@ export interface ReportTarget {
   /** The URL of the search's report. */
   readonly index: string;
   readonly one: LoadedScenario;
-  readonly kind: PageKind;
+  /** If it is undefined, the size of the run decides. */
+  readonly kind: PageKind | undefined;
 }
 
 export interface KeptFinding {

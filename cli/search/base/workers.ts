@@ -4,13 +4,8 @@
  */
 import type { ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
 import type { Repeated } from './double-run.ts';
-import type {
-  Experimented,
-  InvestigationListener,
-  InvestigationRequest,
-  Investigation,
-  Schedules,
-} from './search-task.ts';
+import type { Experimented, InvestigationListener, Investigation, Schedules } from './search-task.ts';
+import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import type { TimeoutSource } from '../../host/watchdog.ts';
 
 /** The target size of one batch. */

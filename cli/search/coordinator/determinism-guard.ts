@@ -18,13 +18,13 @@ export async function checkSample(search: SearchRun): Promise<DeterminismReport 
   const reached = new Set<string>();
   let checked = 0;
   for (const position of positions) {
-    const index = search.indexOf(search.tally.schedules - digests.length + position);
+    const index = search.coordinator.indexOf(search.coordinator.tally.schedules - digests.length + position);
     // A repeat has no watchdog, so it would never end.
     if (search.lostIndices.has(index)) continue;
     const repeated = await Promise.race([search.workers.repeat(index), search.untilInterrupted]);
     if (repeated === undefined) break;
     checked++;
-    search.tally.reruns += repeated.runs;
+    search.coordinator.tally.addRuns(repeated.runs);
     const divergence = repeated.divergence ?? compareDigests(digests[position] as string, repeated);
     if (divergence !== undefined) diverged.push({ index, divergence });
     for (const one of repeated.reached ?? []) reached.add(one);

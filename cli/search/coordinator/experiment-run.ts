@@ -68,7 +68,7 @@ export class ExperimentRun {
 
   /** Whether the search ends here because of `--bail`. */
   get hasBailed(): boolean {
-    return this.plan.bail && (this.results?.findings.length ?? 0) > 0;
+    return this.plan.bail === true && (this.results?.findings.length ?? 0) > 0;
   }
 
   get progress(): Pick<SearchProgressInfo, 'experiments'> {

@@ -4,20 +4,10 @@ import { hasPrograms, usesAsyncNodes } from '../../load/entry-points.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
 import { codeOf, type Code } from '../base/code-digest.ts';
 import { SearchPool } from './search-pool.ts';
-import type { SearchSetting } from '../base/search-task.ts';
+import { settingOf, type SearchSetting } from '../base/search-task.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 
 const LEAST_LIMIT_MS = 60_000;
-
-/** Returns a pool of one thread, for the tasks that precede a search. */
-export function poolFor(
-  { scenario, bundle, file }: LoadedScenario,
-  params: SearchSetting['params'],
-  seed = '',
-): SearchPool {
-  const run = { scenario: scenario.name, seed, params, ...(bundle && file && { source: { bundle, file } }) };
-  return new SearchPool({ ...run, profiles: [], strategy: 'random', stop: new SharedArrayBuffer(4) }, 1);
-}
 
 /**
  * `limit` is the search's timeout for one run, in milliseconds. The run takes a new thread, because a thread caches the
@@ -33,7 +23,7 @@ export async function identifyCode(
   const code = codeOf(one);
   if (bundle === undefined || !(hasPrograms(bundle) || readsFiles(bundle) || usesAsyncNodes(bundle)))
     return { ...code, baseline: {} };
-  const pool = poolFor(one, params, seed);
+  const pool = new SearchPool(settingOf(one, { seed, params }), 1);
   try {
     const { uses = {} } = await pool.baseline(() => Math.max(limit, LEAST_LIMIT_MS));
     return { ...code, baseline: uses };

@@ -1,19 +1,14 @@
 /** Has the workers investigate the failures of a search, and keeps their intermediate and complete results. */
 import type { Finding } from '../../../sim/index.ts';
-import {
-  wantedKey,
-  type Examined,
-  type FailedSchedule,
-  type Findings,
-  type Wanted,
-} from '../../../sim/search/results/findings.ts';
+import { wantedKey, type Examined, type FailedSchedule, type Wanted } from '../../../sim/search/results/findings.ts';
+import type { Coordinator } from '../../../sim/search/coordinator.ts';
 import type { Investigated } from '../../../sim/search/results/investigate.ts';
 import { groupFindings } from '../../../sim/search/results/summary.ts';
-import type { Spaces } from '../../../sim/search/repros/repro-search.ts';
+import type { Spaces } from '../../../sim/search/repros/neighbourhood.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import type { SearchPlan } from '../base/search-plan.ts';
-import type { InvestigationNote, ScheduleJson } from '../base/search-task.ts';
+import type { InvestigationListener, InvestigationNote, ScheduleJson } from '../base/search-task.ts';
 import type { Workers } from '../base/workers.ts';
 import { notMinimised, unshrunkFinding } from './lost-schedule.ts';
 
@@ -26,10 +21,10 @@ export interface InvestigationObserver {
 }
 
 /** The search whose failures are investigated. */
-interface Search {
-  readonly plan: SearchPlan;
-  readonly workers: Workers;
-  readonly findings: Findings;
+export interface Search {
+  readonly plan: Pick<SearchPlan, 'minimiseRuns' | 'futures' | 'countsEvents' | 'limit'>;
+  readonly workers: Pick<Workers, 'size' | 'investigate'>;
+  readonly coordinator: Coordinator;
   readonly mixed: Spaces;
   /** Whether it has been interrupted or has met an error. */
   readonly isAborted: boolean;
@@ -41,7 +36,7 @@ export class Investigations {
   /** The investigations that nothing has cut short, by `wantedKey`. A resumed search reuses them. */
   readonly complete = new Map<string, Examined>();
   private readonly search: Search;
-  private readonly observer: InvestigationObserver;
+  private readonly observer: InvestigationObserver | undefined;
   /** The latest news of each investigation in progress, by `wantedKey`. */
   private readonly running = new Map<string, InvestigationNote>();
   /** The index of each check's first failure. That one is always investigated, for any number of workers. */
@@ -53,14 +48,14 @@ export class Investigations {
   /** Whether investigations have stopped, which happens after an error in an aborted search. */
   private isStopped = false;
 
-  constructor(search: Search, observer: InvestigationObserver) {
+  constructor(search: Search, observer?: InvestigationObserver) {
     this.search = search;
     this.observer = observer;
   }
 
   /** The findings, including the confirmed failures that are still being shrunk. */
   get found(): readonly Finding[] {
-    const { found, examined } = this.search.findings;
+    const { found, examined } = this.search.coordinator.findings;
     const settled = new Set(examined.filter((one) => this.isFirst(one)).map(({ property }) => property));
     return groupFindings([...found, ...[...this.drafts.values()].filter(({ property }) => !settled.has(property))]);
   }
@@ -78,27 +73,18 @@ export class Investigations {
   add({ index, violated }: FailedSchedule): void {
     for (const property of violated.filter((one) => !this.firsts.has(one)).sort()) {
       this.firsts.set(property, index);
-      this.observer.expect({ index, property });
-    }
-  }
-
-  /** Takes the results of an earlier search, after its failing schedules. */
-  restore(examined: readonly Examined[]): void {
-    for (const one of examined) {
-      this.complete.set(wantedKey(one), one);
-      const { index, property, stage, ...answer } = one;
-      this.search.findings.answer({ index, property, stage }, answer);
+      this.observer?.expect({ index, property });
     }
   }
 
   /** Starts the wanted investigations that are not running. */
-  start(isIdle: boolean): readonly Promise<void>[] {
-    const { findings, workers, isAborted } = this.search;
-    return (this.isStopped ? [] : findings.wanted(workers.size, isIdle)).flatMap((one) => {
+  start(): readonly Promise<void>[] {
+    const { coordinator, workers, isAborted } = this.search;
+    return (this.isStopped ? [] : coordinator.wanted(workers.size)).flatMap((one) => {
       const key = wantedKey(one);
       if (this.running.has(key) || (isAborted && one.stage === 'example')) return [];
       this.running.set(key, {});
-      return this.investigate(one, findings.scheduleOf(one)).finally(() => this.running.delete(key));
+      return this.investigate(one, coordinator.findings.scheduleOf(one)).finally(() => this.running.delete(key));
     });
   }
 
@@ -106,9 +92,9 @@ export class Investigations {
     if (!this.search.isAborted) this.complete.set(wantedKey(failure), { ...failure, ...answer });
     if (answer.finding !== undefined && this.isFirst(failure)) {
       this.drafts.set(failure.property, answer.finding);
-      this.observer.note(answer.finding);
+      this.observer?.note(answer.finding);
     }
-    this.search.findings.answer(failure, answer);
+    this.search.coordinator.findings.answer(failure, answer);
     this.keepFindings();
   }
 
@@ -122,7 +108,7 @@ export class Investigations {
     if (!this.isFirst(failure) || note.best === undefined) return;
     this.drafts.set(failure.property, note.best);
     this.keepFindings();
-    this.observer.note(note.best);
+    this.observer?.note(note.best);
   }
 
   private keepFindings(): void {
@@ -131,7 +117,7 @@ export class Investigations {
       .join('\n');
     if (found === this.kept) return;
     this.kept = found;
-    this.observer.keep();
+    this.observer?.keep();
   }
 
   private async investigate(wanted: Wanted, schedule: ScheduleJson | undefined, isLast = false): Promise<void> {
@@ -140,15 +126,13 @@ export class Investigations {
     const isUrgent = isLast || search.isAborted;
     const { minimiseRuns, futures } = isUrgent ? { minimiseRuns: 0, futures: 0 } : plan;
     try {
-      const {
-        uses: _,
-        warnings: __,
-        ...answer
-      } = await workers.investigate(
-        { ...wanted, schedule, minimiseRuns, futures },
-        () => (minimiseRuns === 0 ? plan.limit : search.timeout),
-        { isReported: this.isFirst(wanted), note: (note) => this.note(wanted, note) },
-      );
+      const request = { ...wanted, schedule, minimiseRuns, futures, countsEvents: plan.countsEvents };
+      const listener: InvestigationListener = {
+        isReported: this.isFirst(wanted),
+        note: (note) => this.note(wanted, note),
+      };
+      const timeout = (): number => (minimiseRuns === 0 ? plan.limit : search.timeout);
+      const { uses: _, warnings: __, ...answer } = await workers.investigate(request, timeout, listener);
       if (answer.begun) this.answer(wanted, isUrgent && plan.minimiseRuns > 0 ? notMinimised(answer) : answer);
     } catch (error) {
       if (!(error instanceof LostWorker)) {

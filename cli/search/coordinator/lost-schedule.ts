@@ -15,7 +15,7 @@ import type { FindingIdentity } from '../../../sim/search/known/known-finding.ts
 import { triagedLoss } from '../../../sim/search/known/triage.ts';
 import type { Wanted } from '../../../sim/search/results/findings.ts';
 import { causesOf } from '../../../sim/search/trials/signature.ts';
-import { outcomeFrom } from '../../../sim/search/strategies/search.ts';
+import { outcomeFrom } from '../../../sim/search/coverage/outcome.ts';
 import { ENDS_WITHOUT_ERROR } from '../../../sim/search/trials/trial.ts';
 import type { LostWorker } from '../../host/watchdog.ts';
 import type { Investigation, ScheduleJson } from '../base/search-task.ts';
@@ -65,17 +65,11 @@ export const unshrunkFinding = (space: SearchSpace, wanted: Wanted, { message, s
   asDrawn(space, trialOf(space, wanted.index, schedule), wanted, `violated, but the rerun for its report ${message}`);
 
 /** Marks a finding whose shrinking was skipped as `stopped` rather than out of budget. */
-export const notMinimised = ({ finding, ...rest }: Investigation): Investigation =>
-  finding === undefined
-    ? rest
-    : {
-        ...rest,
-        finding: {
-          ...finding,
-          minimising: { ...finding.minimising, ended: 'stopped' },
-          noRegression: 'the failure was not shrunk',
-        },
-      };
+export function notMinimised({ finding, ...rest }: Investigation): Investigation {
+  if (finding === undefined) return rest;
+  const minimising = { ...finding.minimising, ended: 'stopped' as const };
+  return { ...rest, finding: { ...finding, minimising, noRegression: 'the failure was not shrunk' } };
+}
 
 interface LostTrial extends Trial {
   readonly faultsUnknown?: true;

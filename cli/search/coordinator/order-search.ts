@@ -2,37 +2,19 @@
  * Runs an order search on a worker, so that the main thread can handle Ctrl-C. It uses a single worker, because a
  * strategy's choices may depend on its earlier runs.
  */
-import type { FaultSchedule, OrderRules, SearchSummary } from '../../../sim/index.ts';
-import { scheduleJson } from '../../../sim/index.ts';
+import { scheduleJson, type FaultSchedule } from '../../../sim/index.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
 import type { Interruptible } from './interruptible.ts';
 import { SearchPool } from './search-pool.ts';
-import { ORDER_COUNTERS, Stop, type OrderResult, type OrderReproTarget } from '../base/search-task.ts';
-import type { StrategyChoice } from '../../args/order-options.ts';
+import { ORDER_COUNTERS, settingOf, Stop, type OrderRequest, type OrderResult } from '../base/search-task.ts';
+import type { SearchPlan } from '../base/search-plan.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 
-export interface OrderPlan {
-  readonly one: LoadedScenario;
-  readonly seed: string;
-  /** The parameters, as `readParams` returns them. */
-  readonly params: SearchSummary['params'];
+export interface OrderPlan
+  extends Pick<SearchPlan, 'one' | 'seed' | 'params' | 'time' | 'limit'>, Omit<OrderRequest, 'faults' | 'counters'> {
   /** Faults that replace the scenario's own. */
   readonly faults?: FaultSchedule | undefined;
-  readonly strategy: StrategyChoice;
-  readonly rules: OrderRules;
-  /** The wall-clock time after which no new run starts, in milliseconds. */
-  readonly time?: number | undefined;
-  /** Whether to evaluate liveness checks too. */
-  readonly liveness: boolean;
-  /** Whether to stop at the first failure. */
-  readonly bail: boolean;
-  /** The maximum number of runs for shrinking one failure's deviations. 0 disables shrinking. */
-  readonly minimiseRuns: number;
-  /** The wall-clock timeout of one run, in milliseconds. */
-  readonly limit: number;
-  readonly keep: OrderReproTarget;
 }
 
 export class OrderSearch implements Interruptible {
@@ -43,20 +25,8 @@ export class OrderSearch implements Interruptible {
   private readonly counters = new Float64Array(new SharedArrayBuffer(8 * ORDER_COUNTERS));
 
   constructor(plan: OrderPlan) {
-    const { scenario, file, bundle } = plan.one;
-    this.plan = plan;
-    this.pool = new SearchPool(
-      {
-        scenario: scenario.name,
-        ...(bundle === undefined || file === undefined ? {} : { source: { bundle, file } }),
-        seed: plan.seed,
-        params: plan.params,
-        profiles: [],
-        strategy: 'random',
-        stop: this.stopFlag.buffer,
-      },
-      1,
-    );
+    const { one, seed, params } = (this.plan = plan);
+    this.pool = new SearchPool(settingOf(one, { seed, params, stop: this.stopFlag.buffer }), 1);
   }
 
   get progress(): Omit<SearchProgressInfo, 'elapsedMs'> {

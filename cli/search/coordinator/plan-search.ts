@@ -70,6 +70,8 @@ export function planOf(
   const hasExperiments = !skipsExperiments(args) && canExperiment(one.scenario, params);
   if (schedules === 0 && !hasExperiments)
     throw nothingToRun(`${one.scenario.name} has none: they need programs with a load of HTTP sessions`);
+  // A shard cannot know what the others have found.
+  const stopsEarly = isUnsized && args.time === undefined && !args.bail && shard.of === 1;
   return {
     one,
     seed: seedFrom(seed),
@@ -82,10 +84,10 @@ export function planOf(
     time: timeFrom(time),
     jobs: jobsFrom(args.jobs, hasExperiments ? Infinity : shareOf(shard, schedules)),
     bail: args.bail,
-    // A shard cannot know what the others have found.
-    stopsEarly: isUnsized && args.time === undefined && !args.bail && shard.of === 1,
+    stopsEarly,
     known: args.known === false ? undefined : readKnownFindings(one, topology.nodes),
     needsDigests: args.checkDeterminism,
+    countsEvents: stopsEarly && args.budget === undefined,
     minimiseRuns: minimiseRunsFrom(args, defaultBudget(topology)),
     futures: requireInteger('--futures', args.futures, 0),
     limit,

@@ -11,7 +11,6 @@ import {
   runNameOf,
   type Experimented,
   type InvestigationListener,
-  type InvestigationRequest,
   type Investigation,
   type Baseline,
   type OrderResult,
@@ -23,6 +22,7 @@ import {
   type SearchSetting,
   type SearchTask,
 } from '../base/search-task.ts';
+import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import { LostWorker, type TimeoutSource } from '../../host/watchdog.ts';
 import type { Workers } from '../base/workers.ts';
 

@@ -1,18 +1,11 @@
-/**
- * Coordinates one search across several workers.
- *
- * Schedules are sent out in batches, and their results are processed in schedule order. Failures are investigated
- * concurrently (sim/search/results/findings.ts). The result depends only on how many schedules ran, not on the number or the
- * speed of the workers. If the search is stopped, batches that come after a gap are discarded.
- */
+/** Drives the coordinator of a search (sim/search/coordinator.ts) with several workers, and handles time limits and lost workers. */
 import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../../sim/index.ts';
-import { Findings, type FailedSchedule } from '../../../sim/search/results/findings.ts';
-import { EarlyStop } from '../../../sim/search/results/early-stop.ts';
+import { Coordinator } from '../../../sim/search/coordinator.ts';
+import { wantedKey } from '../../../sim/search/results/findings.ts';
 import { withExperiments } from '../../../sim/search/results/experiment-summary.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
-import { hasPrograms } from '../../../sim/search/trials/shrink-budget.ts';
-import { spacesOf, type Spaces } from '../../../sim/search/repros/repro-search.ts';
-import { emptySummary, Tally } from '../../../sim/search/results/tally.ts';
+import { spacesOf, type Spaces } from '../../../sim/search/repros/neighbourhood.ts';
+import { subjectOf, type SearchSubject } from '../../../sim/search/results/tally.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { verifyProbes, type Checkpoint, type SearchState } from '../files/checkpoint.ts';
 import { ExperimentRun, type ExperimentObserver } from './experiment-run.ts';
@@ -21,9 +14,8 @@ import type { Interruptible } from './interruptible.ts';
 import { lostSchedule, slowSchedule } from './lost-schedule.ts';
 import { shareOf, timeLeft, type SearchPlan } from '../base/search-plan.ts';
 import { SearchPool } from './search-pool.ts';
-import { FailureLog, failuresIn, type ShardRecord } from '../files/shard-record.ts';
-import { withoutSparedRoles } from './spared-roles.ts';
-import { knownSetting, Stop, type SearchSetting } from '../base/search-task.ts';
+import { failuresIn, groupFailures, type ShardRecord } from '../files/shard-record.ts';
+import { knownSetting, settingOf, Stop, type SearchSetting } from '../base/search-task.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import type { Workers } from '../base/workers.ts';
 
@@ -49,11 +41,8 @@ export const NO_DIGEST = '-';
 
 export class SearchRun implements Interruptible {
   readonly setting: SearchSetting;
-  readonly tally: Tally;
-  readonly findings: Findings;
+  readonly coordinator: Coordinator;
   readonly experiments: ExperimentRun;
-  /** The failures, recorded for `orrery merge` and `--resume`. */
-  private readonly failures = new FailureLog();
   /** The digests of the schedules' runs, in order. A resumed search lacks the earliest. */
   readonly digests: string[] = [];
   /** The indices of the schedules that killed or hung their worker. */
@@ -73,13 +62,11 @@ export class SearchRun implements Interruptible {
   readonly mixed: Spaces;
   /** The SLOs whose misses are not each shrunk. */
   private readonly objectives: readonly string[];
-  private readonly earlyStop: EarlyStop;
-  private readonly empty: SearchSummary;
-  private readonly nodes: ReturnType<typeof topologyOf>['nodes'];
-  private readonly pool: Workers;
-  private readonly stopFlag: Int32Array<SharedArrayBuffer>;
+  private readonly subject: SearchSubject;
+  /** They stay available after `run`, until `end` is called. */
+  readonly workers: Workers;
+  private readonly stopFlag = new Int32Array(new SharedArrayBuffer(4));
   private readonly busy = new Set<Promise<void>>();
-  private readonly arrived = new Map<number, SearchOutcome>();
   private readonly investigations: Investigations;
   /** Resolves `untilInterrupted`. */
   private notifyInterrupted: () => void = () => undefined;
@@ -88,13 +75,6 @@ export class SearchRun implements Interruptible {
   /** Whether a run that still made progress has exceeded the shortened timeout. */
   private needsFullTimeout = false;
   private hasRun = false;
-  private batches = 0;
-  /** The next position to dispatch. */
-  private next = 0;
-  /** Whether dispatching of new schedules has stopped. */
-  private closed = false;
-  /** Whether further results are ignored. */
-  private complete = false;
   /** The measured time per schedule. It is unknown at first, so the first batches have one schedule each. */
   private msPerSchedule = Infinity;
   /** The total wall-clock time and number of the schedules that have ended. */
@@ -107,24 +87,25 @@ export class SearchRun implements Interruptible {
 
   /** @throws ConfigError if the parameters or other settings are invalid for the scenario. */
   constructor(plan: SearchPlan, observer: Observer) {
-    const { scenario, file, bundle } = plan.one;
-    const { seed, params, profiles, strategy } = plan;
+    const { scenario } = plan.one;
+    const { seed, params, profiles, strategy, shard } = plan;
     this.plan = plan;
     this.observer = observer;
-    this.tally = new Tally(plan.known);
-    this.empty = emptySummary(scenario, seed, params, profiles, strategy);
+    this.subject = subjectOf(scenario, seed, params, profiles, strategy);
     const repros = plan.from?.map(({ repro }) => repro);
     this.mixed = spacesOf(scenario, { seed, params, profiles, strategy }, repros);
-    this.stopFlag = new Int32Array(new SharedArrayBuffer(4));
-    this.nodes = topologyOf(scenario, params).nodes;
-    const { nodes } = this;
-    const objectives = (this.objectives = plan.bail ? [] : this.mixed.spaceAt(0).objectives);
-    this.findings = new Findings({ nodes, objectives, minimised: plan.minimiseRuns > 0, isFrugal: plan.stopsEarly });
-    this.earlyStop = new EarlyStop(hasPrograms({ nodes }) ? 'programs' : 'models');
+    this.objectives = plan.bail ? [] : this.mixed.spaceAt(0).objectives;
+    this.coordinator = new Coordinator({
+      ...plan,
+      nodes: topologyOf(scenario, params).nodes,
+      objectives: this.objectives,
+      minimised: plan.minimiseRuns > 0,
+      count: shareOf(shard, plan.schedules),
+      from: shard.number - 1,
+      step: shard.of,
+    });
     this.investigations = new Investigations(this, observer);
-    this.setting = {
-      scenario: scenario.name,
-      ...(bundle === undefined || file === undefined ? {} : { source: { bundle, file } }),
+    this.setting = settingOf(plan.one, {
       seed,
       params,
       profiles: profiles.map(({ name }) => name),
@@ -134,20 +115,21 @@ export class SearchRun implements Interruptible {
       ...(plan.sequences && { sequences: plan.sequences }),
       ...knownSetting(plan.known),
       stop: this.stopFlag.buffer,
-    };
+    });
     // Only one shard counts the exploration, so that merged shards equal a whole search.
-    if (plan.explored !== undefined && plan.shard.number === 1) this.tally.coverage = plan.explored;
-    this.pool = plan.workersFor?.(this.setting) ?? new SearchPool(this.setting, plan.jobs);
-    this.experiments = new ExperimentRun(plan, this.pool, observer);
+    if (plan.explored !== undefined && shard.number === 1) this.coordinator.tally.coverage = plan.explored;
+    this.workers = plan.workersFor?.(this.setting) ?? new SearchPool(this.setting, plan.jobs);
+    this.experiments = new ExperimentRun(plan, this.workers, observer);
   }
 
-  /** Whether any fault of the profiles applies to any node. */
+  /** Whether any fault of the profiles applies to any node, unless the scenario spares some. */
   get hasTargets(): boolean {
-    return Object.values(this.empty.reach).some((families) => families.length > 0);
+    const { reach, restrictions } = this.subject;
+    return [...Object.values(reach), restrictions?.sparedNodes ?? []].some(({ length }) => length > 0);
   }
 
   get progress(): Omit<SearchProgressInfo, 'elapsedMs'> {
-    const { schedules, virtualTime, coverage } = this.tally;
+    const { schedules, virtualTime, coverage } = this.coordinator.tally;
     const warnings = coverage.routeWarnings?.length ?? 0;
     const shrinking = this.plan.minimiseRuns === 0 || this.isAborted ? {} : this.investigations.progress;
     const findings = failureGroups(this.investigations.found).length + (this.experiments.results?.findings.length ?? 0);
@@ -155,22 +137,15 @@ export class SearchRun implements Interruptible {
   }
 
   get summary(): SearchSummary {
-    const summary = this.tally.summary(withoutSparedRoles(this.empty, this.nodes), this.findings);
-    const { found: findings } = this.investigations;
-    const stoppedEarly =
-      summary.schedules >= this.planned && this.planned < shareOf(this.plan.shard, this.plan.schedules);
-    return withExperiments({ ...summary, findings, ...(stoppedEarly && { stoppedEarly }) }, this.experiments.results);
-  }
-
-  /** The number of schedules that this shard is to run, as far as that is known. */
-  get planned(): number {
-    const { schedules, shard, stopsEarly } = this.plan;
-    return Math.min(shareOf(shard, schedules), stopsEarly ? this.earlyStop.end : Infinity);
+    const summary = this.coordinator.summary(this.subject);
+    return withExperiments({ ...summary, findings: this.investigations.found }, this.experiments.results);
   }
 
   /** The data that `orrery merge` needs, or undefined for an unsharded search. */
   get record(): ShardRecord | undefined {
-    return this.plan.shard.of === 1 ? undefined : { ...this.state.record, examined: this.findings.examined };
+    return this.plan.shard.of === 1
+      ? undefined
+      : { ...this.state.record, examined: this.coordinator.findings.examined };
   }
 
   get state(): SearchState {
@@ -181,7 +156,7 @@ export class SearchRun implements Interruptible {
         minimiseRuns,
         futures,
         objectives: this.objectives,
-        failures: this.failures.failures,
+        failures: groupFailures(this.coordinator.failures),
         examined,
         code,
         uses: this.uses,
@@ -200,45 +175,36 @@ export class SearchRun implements Interruptible {
    * @throws Exit if the programs have changed.
    */
   async resume(checkpoint: Checkpoint): Promise<void> {
-    await verifyProbes(checkpoint, this.pool, this.plan.limit);
+    await verifyProbes(checkpoint, this.workers, this.plan.limit);
     await this.experiments.resume(checkpoint.record.experiments);
-    const { record, probes, digests, lost, schedules } = checkpoint;
-    this.tally.restore(checkpoint);
-    this.next = schedules;
+    const { record, probes, digests, lost } = checkpoint;
     this.digests.push(...digests);
     Object.assign(this.uses, record.uses);
     for (const [index, events] of probes) this.probes.set(index, events);
     for (const index of lost) this.lostIndices.add(index);
-    for (const failed of failuresIn(record)) {
-      this.findings.addFailed(failed);
-      this.addFailure(failed);
-    }
-    this.investigations.restore(record.examined);
+    // A search that stops early has other budgets for the stages of an investigation.
+    const hasSameStages = (checkpoint.stopsEarly === true) === (this.plan.stopsEarly === true);
+    const examined = record.examined.filter(({ stage }) => hasSameStages || stage === undefined);
+    this.coordinator.restore(checkpoint, failuresIn(record), examined);
+    for (const failed of this.coordinator.failures) this.investigations.add(failed);
+    for (const one of examined) this.investigations.complete.set(wantedKey(one), one);
   }
 
-  indexOf(position: number): number {
-    const { number, of } = this.plan.shard;
-    return number - 1 + position * of;
-  }
-
-  /**
-   * Runs the search to completion. The workers stay available through `workers` until `end` is called. Rethrows the
-   * error that aborted the search, if any; earlier findings are kept.
-   */
+  /** Runs the search to completion. Rethrows the error that aborted it, if any; earlier findings are kept. */
   async run(): Promise<void> {
+    const { coordinator } = this;
     const time = timeLeft(this.plan);
     const timeUp = (): void => {
       // The remaining work has a budget of runs, and cutting it short would make the findings depend on the clock.
-      if (this.plan.stopsEarly && this.complete) return;
-      this.isOutOfTime = !this.complete && !this.isExhausted;
+      if (this.plan.stopsEarly && coordinator.isComplete) return;
+      this.isOutOfTime = !coordinator.isComplete && !this.isExhausted;
       this.windDown(Stop.schedules);
     };
     const timer = time === undefined ? undefined : setTimeout(timeUp, time);
     const keeping = setInterval(() => this.observer.keep(), KEEP_MS);
     try {
       await this.experiments.run().catch((error: unknown) => this.breakOff(error));
-      if (this.experiments.hasBailed) this.closed = this.complete = true;
-      if (this.experiments.results?.findings.length) this.earlyStop.addExperiments();
+      if (this.experiments.results?.findings.length) coordinator.addExperimentFailure();
       for (;;) {
         this.dispatch();
         if (this.busy.size === 0) break;
@@ -263,14 +229,8 @@ export class SearchRun implements Interruptible {
     this.observer.keep();
   }
 
-  /** The workers that ran this search's schedules. */
-  get workers(): Workers {
-    return this.pool;
-  }
-
   end(): Promise<void> {
-    this.ended ??= this.pool.end();
-    return this.ended;
+    return (this.ended ??= this.workers.end());
   }
 
   get isAborted(): boolean {
@@ -279,15 +239,15 @@ export class SearchRun implements Interruptible {
 
   /** Stops dispatching schedules, and passes the stop level to the workers. */
   private stop(stop: number): void {
-    this.closed = true;
+    this.coordinator.isStopped = true;
     Atomics.store(this.stopFlag, 0, Math.max(stop, Atomics.load(this.stopFlag, 0)));
-    this.pool.propagateStop();
+    this.workers.propagateStop();
   }
 
   /** Stops dispatching, and limits investigations to the minimum. */
   private windDown(stop: number): void {
     this.stop(stop);
-    this.findings.expedite();
+    this.coordinator.findings.expedite();
   }
 
   /** Aborts the search on the first error, because an error in the user's code would recur. */
@@ -297,15 +257,8 @@ export class SearchRun implements Interruptible {
   }
 
   private dispatch(): void {
-    const isIdle = this.closed || this.left() <= 0;
-    if (this.complete || (isIdle && this.batches === 0)) this.findings.close();
-    for (const work of this.investigations.start(isIdle)) this.follow(work);
-    while (!this.closed && this.batches < this.pool.size * 2 && this.left() > 0) this.follow(this.runBatch());
-  }
-
-  /** Returns the number of this shard's schedules that have not been dispatched. */
-  private left(): number {
-    return this.planned - this.next;
+    for (const work of this.investigations.start()) this.follow(work);
+    while (this.coordinator.batches < this.workers.size * 2 && this.coordinator.left > 0) this.follow(this.runBatch());
   }
 
   private follow(work: Promise<void>): void {
@@ -314,23 +267,23 @@ export class SearchRun implements Interruptible {
   }
 
   private async runBatch(): Promise<void> {
-    const { size: workers, portion } = this.pool;
-    const fair = Math.ceil(this.left() / (2 * workers));
+    const { coordinator, plan } = this;
+    const { size: workers, portion } = this.workers;
+    const fair = Math.ceil(coordinator.left / (2 * workers));
     const size = Math.max(1, Math.min(portion.schedules, fair, Math.round(portion.time / this.msPerSchedule)));
-    const first = this.next;
-    this.next += size;
-    this.batches++;
-    const indices = Array.from({ length: size }, (_, i) => this.indexOf(first + i));
-    const outcomes = await this.outcomesOf(indices).catch((error: unknown) => {
+    const outcomes = await this.outcomesOf(coordinator.takeBatch(size)).catch((error: unknown) => {
       this.breakOff(error);
       return [];
     });
-    this.batches--;
     // Only the workers know how many schedules a systematic search has.
-    if (outcomes.length < size && !this.closed && this.plan.strategy === 'systematic')
-      this.closed = this.isExhausted = true;
-    for (const [i, outcome] of outcomes.entries()) this.arrived.set(first + i, outcome);
-    this.processResults();
+    if (outcomes.length < size && !coordinator.isStopped && plan.strategy === 'systematic')
+      this.isExhausted = coordinator.isStopped = true;
+    for (const { outcome, failed } of coordinator.addBatch(outcomes)) {
+      this.digests.push(plan.needsDigests === true ? outcome.digest : NO_DIGEST);
+      if (failed !== undefined) this.investigations.add(failed);
+      this.explainLost(outcome);
+    }
+    if (coordinator.isComplete) this.stop(Stop.schedules);
   }
 
   /**
@@ -346,7 +299,7 @@ export class SearchRun implements Interruptible {
         took,
         uses,
         warnings = [],
-      } = await this.pool.schedules(indices, again, () =>
+      } = await this.workers.schedules(indices, again, () =>
         this.isAborted ? Math.min(GRACE_MS, this.timeout) : this.timeout,
       );
       if (Object.keys(uses ?? {}).some((name) => !Object.hasOwn(this.uses, name)) || this.probes.size === 0)
@@ -359,7 +312,7 @@ export class SearchRun implements Interruptible {
       return outcomes;
     } catch (error) {
       if (!(error instanceof LostWorker)) throw error;
-      if (this.isAborted || this.complete) return [];
+      if (this.isAborted || this.coordinator.isComplete) return [];
       if (error.isSlow && !hasFullTimeout && (this.needsFullTimeout || this.timeout < this.plan.limit)) {
         this.needsFullTimeout = true;
         return this.outcomesOf(indices, again);
@@ -388,35 +341,6 @@ export class SearchRun implements Interruptible {
     const { ms, schedules } = this.measured;
     const stuck = schedules === 0 || this.needsFullTimeout ? Infinity : (STUCK * ms) / schedules;
     return Math.min(this.plan.limit, Math.max(LEAST_LIMIT_MS, stuck));
-  }
-
-  /** Processes the results that have arrived, in schedule order. */
-  private processResults(): void {
-    while (!this.complete) {
-      const position = this.tally.schedules;
-      const outcome = this.arrived.get(position);
-      if (outcome === undefined) return;
-      this.arrived.delete(position);
-      this.digests.push(this.plan.needsDigests === true ? outcome.digest : NO_DIGEST);
-      this.tally.add(outcome);
-      const failed = this.findings.add(outcome);
-      if (failed !== undefined) this.addFailure(failed);
-      this.explainLost(outcome);
-      if (this.tally.schedules >= this.planned && this.plan.stopsEarly) this.finishSchedules();
-    }
-  }
-
-  private addFailure(failed: FailedSchedule): void {
-    this.failures.add(failed);
-    this.investigations.add(failed);
-    this.earlyStop.add(failed);
-    if (this.plan.bail) this.finishSchedules();
-  }
-
-  /** Ignores the schedules that are still running. */
-  private finishSchedules(): void {
-    this.stop(Stop.schedules);
-    this.complete = true;
   }
 
   private explainLost({ index, violated: [property = ''] }: SearchOutcome): void {

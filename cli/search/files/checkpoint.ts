@@ -15,7 +15,7 @@ import { codeOf, differences, differencesText, type Code } from '../base/code-di
 import type { ResultFiles } from './result-files.ts';
 import { parseSearchFile, type SearchFile } from './search-file.ts';
 import type { SearchPlan } from '../base/search-plan.ts';
-import { count, evidence } from '../base/search-schema.ts';
+import { count, evidence, runsByPurpose } from '../base/search-schema.ts';
 import type { ShardRecord } from './shard-record.ts';
 import type { Workers } from '../base/workers.ts';
 
@@ -39,7 +39,7 @@ const state = v.object({
   digests: v.array(v.string()),
   lost: v.array(count),
   stopsEarly: v.optional(v.boolean()),
-  reports: v.optional(recordOf(v.object({ page: v.string(), evidence, runs: v.optional(count) }))),
+  reports: v.optional(recordOf(v.object({ page: v.string(), evidence, runs: v.optional(count), runsByPurpose }))),
 });
 
 /** @throws Exit if there is a name. */

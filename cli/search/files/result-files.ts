@@ -25,7 +25,7 @@ export class ResultFiles {
   /** The path of the search file. The other files go in the same folder. */
   readonly path: string;
   /** The HTML reports that were written while the search ran, by the base name of their finding. */
-  readonly reports: Record<string, Pick<FindingEntry, 'page' | 'evidence' | 'runs'>> = {};
+  readonly reports: Record<string, Pick<FindingEntry, 'page' | 'evidence' | 'runs' | 'runsByPurpose'>> = {};
   private readonly one: LoadedScenario | undefined;
   /** The content already written, by path. */
   private readonly written = new Map<string, string>();

@@ -14,7 +14,15 @@ import { SEARCH_STRATEGIES } from '../../../sim/search/strategies/strategy.ts';
 import { safeFileName } from '../../html/file-names.ts';
 import { movedSource } from '../../load/scenario-source.ts';
 import type { DeterminismReport } from '../base/double-run.ts';
-import { count, coverage, divergence, experimentSummary, finding, knownSummary } from '../base/search-schema.ts';
+import {
+  count,
+  coverage,
+  divergence,
+  experimentSummary,
+  finding,
+  knownSummary,
+  runsByPurpose,
+} from '../base/search-schema.ts';
 import { joinedRecords, shardRecord, type ShardRecord } from './shard-record.ts';
 
 export interface SearchFile extends SearchSummary {
@@ -71,7 +79,9 @@ const schema = v.looseObject({
   events: count,
   extraRuns: count,
   scheduleReruns: v.optional(count),
+  runsByPurpose,
   stoppedEarly: v.optional(v.literal(true)),
+  sinceNewFailure: v.optional(v.object({ schedules: count, events: count })),
   findings: v.array(finding),
   known: v.optional(knownSummary),
   experiments: v.optional(experimentSummary),

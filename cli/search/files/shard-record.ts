@@ -3,13 +3,13 @@
  * Deduplication depends on the order of the failures, and the shards' schedules interleave.
  */
 import * as v from 'valibot';
-import { canonicalJson } from '../../../sim/index.ts';
+import { groupBy } from '../../../sim/base/collections.ts';
 import { recordOf } from '../../../sim/base/record-schema.ts';
 import { joinedLogs, type ExperimentLog } from '../../../sim/search/results/experiment-log.ts';
 import type { Examined, FailedSchedule } from '../../../sim/search/results/findings.ts';
 import type { Uses } from '../../load/uses.ts';
 import type { Code } from '../base/code-digest.ts';
-import { code, count, experimentOutcome, finding, stage, uses } from '../base/search-schema.ts';
+import { code, count, experimentOutcome, finding, runsByPurpose, stage, uses } from '../base/search-schema.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import { sequencesSchema } from '../../../sim/run/sequences-schema.ts';
 
@@ -55,27 +55,19 @@ export const shardRecord = v.object({
       indices: v.pipe(v.string(), v.regex(/^\d+( \d+)*$/, 'integers separated by spaces')),
     }),
   ),
-  examined: v.array(v.object({ index: count, property: v.string(), stage, runs: count, finding: v.optional(finding) })),
+  examined: v.array(
+    v.object({ index: count, property: v.string(), stage, runs: count, runsByPurpose, finding: v.optional(finding) }),
+  ),
 });
 
-/** Collects failures, and groups those that failed in the same way. */
-export class FailureLog {
-  private readonly groups = new Map<
-    string,
-    { readonly like: Omit<FailedSchedule, 'index'>; readonly indices: number[] }
-  >();
-
-  add({ index, ...like }: FailedSchedule): void {
-    const key = canonicalJson(like);
-    const group = this.groups.get(key) ?? { like, indices: [] };
-    this.groups.set(key, group);
-    group.indices.push(index);
-  }
-
-  get failures(): readonly FailureGroup[] {
-    return [...this.groups.values()].map(({ like, indices }) => ({ ...like, indices: indices.join(' ') }));
-  }
-}
+/** Groups the schedules that failed in the same way. */
+export const groupFailures = (failures: readonly FailedSchedule[]): readonly FailureGroup[] =>
+  [...groupBy(failures, ({ violated, ways, causes }) => JSON.stringify([violated, ways, causes])).values()].map(
+    (alike) => {
+      const { index: _, ...first } = alike[0] as FailedSchedule;
+      return { ...first, indices: alike.map(({ index }) => index).join(' ') };
+    },
+  );
 
 /** Returns the failures in schedule order. */
 export const failuresIn = ({ failures }: ShardRecord): readonly FailedSchedule[] =>

@@ -6,8 +6,8 @@ import { printable } from '../../../explain/base/printable.ts';
 import { findDivergence } from '../../../explain/reruns/divergence.ts';
 import { messageOf } from '../../host/error-location.ts';
 import { isUsageError } from '../../run/report-attempt.ts';
-import { countingRuns } from '../../../sim/run/counting-runs.ts';
 import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
+import { RunCounter } from '../../../sim/search/trials/run-counter.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { dockerTexts } from '../../../reports/views/docker-terms.ts';
 import { regressionOf, type ScenarioFormat } from '../../../reports/search/regression-text.ts';
@@ -27,6 +27,9 @@ export const formatOf = ({ file = '' }: Partial<LoadedScenario> = {}): ScenarioF
 const RETEST = 'keep the repro as a regression test; this command fails until the bug is fixed';
 
 const VARIED_TIMING_ROW = ['timing', 'varied by this seed, as on a busy machine'] as const;
+
+/** Recording the states of a longer run takes seconds, so its page repeats the run in the browser by default. */
+const MOST_RECORDED_EVENTS = 5_000;
 
 /** Explains why a report is missing. Only a difference between two plain runs changes the status of the search. */
 export function missingReport(
@@ -54,14 +57,16 @@ export function withPage(kept: KeptFinding, target: ReportTarget): FindingEntry 
 function writePage(
   repro: Repro,
   { finding, base, replayCommand, retestCommand }: KeptFinding,
-  { folder, index, one: given, kind }: ReportTarget,
+  { folder, index, one: given, kind: chosen }: ReportTarget,
 ): FindingEntry {
   const whole = runsPrograms(given) ? (keptRecording(repro) ?? recordedReplay(given.scenario, repro)) : undefined;
   // The count must not depend on what this thread has kept from earlier tasks.
-  let runs = whole === undefined ? 0 : 1;
+  const counter = new RunCounter('report');
+  if (whole !== undefined) counter.add(whole.engine.events);
   const scenario = runsPrograms(given) ? withSharedBaseline(given.scenario) : given.scenario;
-  const one = { ...given, scenario: countingRuns(scenario, () => runs++) };
+  const one = { ...given, scenario: counter.watch(scenario) };
   const replayed = whole === undefined ? replay(one.scenario, repro).result : unrecorded(whole);
+  const kind = chosen ?? (replayed.engine.events > MOST_RECORDED_EVENTS ? 'quick' : 'recorded');
   const { result, verdict, at, recorded } = explainRun(replayed, one, {
     finding,
     record: (dated) => whole ?? repeatForPage(one, dated, kind),
@@ -83,7 +88,7 @@ function writePage(
       ...(result.diagnostics?.some(({ code }) => code === 'varied-timing') ? [VARIED_TIMING_ROW] : []),
       ...evidenceLines(result, verdict),
     ],
-    runs,
+    runsByPurpose: counter.counts,
     page,
     pagePath: join(folder, page),
   };

@@ -21,7 +21,7 @@ export function publishOrders(
   file: OrderFile,
   path: string,
   one: LoadedScenario,
-  kind: PageKind,
+  kind: PageKind | undefined,
   caveats: Caveats,
 ): OrderEntry {
   const folder = dirname(path);
@@ -39,7 +39,7 @@ export function publishOrders(
 function publishFinding(
   finding: OrderFinding,
   name: string,
-  { folder, index, one, kind }: ReportTarget,
+  { folder, index, one, kind = 'recorded' }: ReportTarget,
 ): OrderFindingEntry {
   const { repro } = finding;
   if (repro === undefined) return { finding };

@@ -6,11 +6,12 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Finding } from '../../../sim/index.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
+import { runFields, runsOf } from '../../../sim/search/results/summary.ts';
+import { countsIn } from '../../../sim/search/trials/run-counter.ts';
 import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../../reports/index.ts';
 import { commandFor } from '../../load/command-text.ts';
 import type { LoadedScenario } from '../../load/load-scenario.ts';
-import type { PageKind } from '../../args/shared-options.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import { withPageEngine } from '../../html/engine.ts';
 import { writeSearch } from '../../html/write-reports.ts';
@@ -41,7 +42,7 @@ const withoutPage = ({ finding, replayCommand }: KeptFinding, lost: LostWorker):
   evidence: [['report', `not written, because a run for it ${lost.message}${lost.advice}`]],
 });
 
-const placeOf = ({ path }: ResultFiles, kind: PageKind): Omit<ReportTarget, 'one'> => ({
+const placeOf = ({ path }: ResultFiles, kind: ReportTarget['kind']): Omit<ReportTarget, 'one'> => ({
   folder: dirname(path),
   index: `${reportName(path)}.html`,
   kind,
@@ -73,9 +74,9 @@ export async function publishEarly(
   const {
     page,
     evidence = [],
-    runs = 0,
+    runsByPurpose = {},
   } = (await reportOnWorker(finding, { ...placeOf(files, kind), one }, warm)) ?? {};
-  if (page !== undefined) files.reports[finding.base] = { page, evidence, runs };
+  if (page !== undefined) files.reports[finding.base] = { page, evidence, runsByPurpose };
 }
 
 function earlyReportOf({ finding, base, replayCommand }: KeptFinding, files: ResultFiles): FindingEntry | undefined {
@@ -96,7 +97,7 @@ export async function publish(
   file: SearchFile,
   files: ResultFiles,
   one: LoadedScenario | undefined,
-  { kind, warm, ...caveats }: Caveats & { readonly kind: PageKind; readonly warm: WarmWorkers | undefined },
+  { kind, warm, ...caveats }: Caveats & Pick<ReportTarget, 'kind'> & { readonly warm: WarmWorkers | undefined },
 ): Promise<SearchEntry> {
   const folder = dirname(files.path);
   const name = reportName(files.path);
@@ -129,7 +130,7 @@ export async function publish(
   const counted = {
     ...file,
     notReproduced: [...new Set([...file.notReproduced, ...diverged])],
-    extraRuns: findings.reduce((sum, { runs = 0 }) => sum + runs, file.extraRuns),
+    ...runFields(runsOf(file), ...findings.map(countsIn)),
   };
   files.write(counted);
   const paged = entryOf(counted, one, findings, warnings);

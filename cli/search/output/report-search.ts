@@ -27,7 +27,7 @@ export interface Outputs {
   readonly files: ResultFiles;
   /** The scenario, or undefined if it is not available. */
   readonly one: LoadedScenario | undefined;
-  readonly pages: PageKind;
+  readonly pages: PageKind | undefined;
   readonly policy: WarningPolicy;
   /** The warnings that the search has printed while it ran. */
   readonly notices?: readonly Warning[];

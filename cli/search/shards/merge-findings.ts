@@ -1,46 +1,64 @@
 /**
- * Merges the findings of shards into those that an unsharded search would report. It processes all failures in schedule
- * order and reuses the shards' investigations. It also investigates the failures that an unsharded search would have
- * investigated but no shard did.
+ * Merges the findings of shards into those that an unsharded search would report. A coordinator processes all failures in
+ * schedule order and reuses the shards' investigations. It also wants those that no shard has made.
  */
-import { Findings, wantedKey, type Examined, type Wanted } from '../../../sim/search/results/findings.ts';
-import type { ScheduleJson } from '../base/search-task.ts';
+import { availableParallelism } from 'node:os';
+import { profileNamed } from '../../../sim/index.ts';
+import { Coordinator } from '../../../sim/search/coordinator.ts';
+import { strategyOf } from '../../../sim/search/results/summary.ts';
+import { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
+import type { LoadedScenario } from '../../load/load-scenario.ts';
+import { knownSetting, settingOf } from '../base/search-task.ts';
+import { Investigations, type Search } from '../coordinator/investigations.ts';
+import { SearchPool } from '../coordinator/search-pool.ts';
 import type { SearchFile } from '../files/search-file.ts';
 import { failuresIn, type ShardRecord } from '../files/shard-record.ts';
+import { compareRun } from './shard-code.ts';
 
-export type MergedFindings = Pick<SearchFile, 'findings' | 'notReproduced' | 'extraRuns' | 'unexamined'>;
+/** The wall-clock timeout of one run, in milliseconds. */
+const LIMIT_MS = 60_000;
 
-export interface MergeFindingsOptions {
-  /** Whether the search stopped early. If so, it keeps one example per check and only counts the others. */
-  readonly wasEnded: boolean;
-  /** Investigates a failure. It is absent if the scenario is not available. */
-  readonly lookInto?: ((wanted: Wanted, schedule: ScheduleJson | undefined) => Promise<Examined>) | undefined;
+type Investigator = Pick<Search, 'workers' | 'mixed'> & Pick<SearchPool, 'end'>;
+
+/** Returns the workers that can repeat the runs of a search. They start on first use. */
+export function investigatorFor(one: LoadedScenario, file: SearchFile): Investigator {
+  const common = { seed: file.seed, params: file.params, strategy: strategyOf(file) };
+  const profiles = file.profile.split('+');
+  const setting = settingOf(one, {
+    ...common,
+    profiles,
+    sequences: file.record?.sequences,
+    ...knownSetting(file.known),
+  });
+  const pool = new SearchPool(setting, availableParallelism());
+  const investigate: SearchPool['investigate'] = async (request, timeout) => {
+    const answer = await pool.investigate(request, timeout);
+    compareRun(file, answer.uses);
+    return answer;
+  };
+  const mixed = new MixedSearch(one.scenario, { ...common, profiles: profiles.map((name) => profileNamed(name)) });
+  return { workers: { size: pool.size, investigate }, mixed, end: () => pool.end() };
 }
 
-/** The number of failures to investigate concurrently. */
-const AT_ONCE = 4;
-
-/** Returns undefined if a failure needs to be investigated and `lookInto` is absent. */
+/** Returns the coordinator of the whole search, or undefined if a failure needs an investigator and there is none. */
 export async function mergeFindings(
+  file: SearchFile,
   record: ShardRecord,
-  { wasEnded, lookInto }: MergeFindingsOptions,
-): Promise<MergedFindings | undefined> {
-  const findings = new Findings({ nodes: [], minimised: record.minimiseRuns > 0, objectives: record.objectives });
-  if (wasEnded) findings.expedite();
-  for (const failed of failuresIn(record)) findings.addFailed(failed);
-  findings.close();
-  const known = new Map(record.examined.map((examined) => [wantedKey(examined), examined]));
-  for (;;) {
-    const wanted = findings.wanted(AT_ONCE, false);
-    if (wanted.length === 0) break;
-    const answers = await Promise.all(
-      wanted.map((each) => known.get(wantedKey(each)) ?? lookInto?.(each, findings.scheduleOf(each))),
-    );
-    for (const [i, answer] of answers.entries()) {
-      if (answer === undefined) return undefined;
-      findings.answer(wanted[i] as Wanted, answer);
-    }
-  }
-  const { found, notReproduced, runs, unexamined } = findings;
-  return { findings: found, notReproduced, extraRuns: runs, unexamined };
+  investigator?: Investigator,
+): Promise<Coordinator | undefined> {
+  const coordinator = new Coordinator({ ...record, nodes: [], count: 0, minimised: record.minimiseRuns > 0 });
+  // A search that was cut short keeps one example per check, and only counts the others.
+  if (file.unexamined > 0 || file.parts.some(({ interrupted }) => interrupted)) coordinator.findings.expedite();
+  coordinator.restore(file, failuresIn(record), record.examined);
+  if (investigator === undefined) return coordinator.wanted(1).length === 0 ? coordinator : undefined;
+  const plan = { ...record, limit: LIMIT_MS };
+  const investigations = new Investigations({
+    ...investigator,
+    plan,
+    coordinator,
+    isAborted: false,
+    timeout: LIMIT_MS,
+  });
+  for (let work = investigations.start(); work.length > 0; work = investigations.start()) await Promise.all(work);
+  return coordinator;
 }

@@ -2,9 +2,7 @@
 import { warning } from '../../../sim/base/warning.ts';
 import {
   ConfigError,
-  investigate,
   nemesisOf,
-  parseSchedule,
   profileNamed,
   run,
   scheduleJson,
@@ -14,20 +12,19 @@ import {
   type Scenario,
   type SearchSpace,
   type Trial,
-  type World,
 } from '../../../sim/internal.ts';
 import { LastingStateError } from '../../../sim/run/lasting-state.ts';
 import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import { reachingTheHost } from '../../../programs/node/realm/host-resources.ts';
 import { countingRuns } from '../../../sim/run/counting-runs.ts';
 import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
+import { withWorld } from '../../../sim/run/with-world.ts';
 import { preferringNew } from '../../../sim/search/known/prefer-new.ts';
-import { triaged, type TriagedOutcome } from '../../../sim/search/known/triage.ts';
-import { runnerFor } from '../../../sim/search/results/investigate.ts';
-import { spacesOf, type Spaces } from '../../../sim/search/repros/repro-search.ts';
+import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
+import { spacesOf, type Spaces } from '../../../sim/search/repros/neighbourhood.ts';
 import type { PilotProgress } from '../../../sim/search/strategies/sources.ts';
-import { outcomeFrom } from '../../../sim/search/strategies/search.ts';
-import { exampleBudget } from '../../../sim/search/trials/shrink-budget.ts';
+import { investigateFailure, runSchedule, trialAt, type InvestigationRequest } from '../../../sim/search/tasks.ts';
+import type { RunCounts } from '../../../sim/search/trials/run-counter.ts';
 import { attempt, optionsOf } from '../../../sim/search/trials/trial.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { messageOf } from '../../host/error-location.ts';
@@ -45,7 +42,6 @@ import { RunObserver } from './run-observer.ts';
 import {
   Stop,
   type Batch,
-  type InvestigationRequest,
   type Investigation,
   type InvestigationNote,
   type Baseline,
@@ -53,7 +49,6 @@ import {
   type OrderResult,
   type Recording,
   type WorkerError,
-  type ScheduleJson,
   type Schedules,
   type SearchSetting,
   type SearchTask,
@@ -75,6 +70,7 @@ function stopped(): boolean {
   return Atomics.load(stopFlag, 0) >= Stop.everything;
 }
 
+const hasPrograms = (): boolean => runsPrograms(setting.source ?? {});
 const textOf = (error: Error): string => messageOf(error, setting.base);
 
 /** The scenario, loaded once for all tasks. */
@@ -82,31 +78,24 @@ let scenario: Promise<Scenario> | undefined;
 let observer = new RunObserver();
 /** The fault search, created by its first task. */
 let search: Spaces | undefined;
-/** The number of runs of the current task. */
-let runs = 0;
+/** The runs of the current task. */
+let used = { runs: 0, events: 0 };
 let isInvestigating = false;
 
 const post: (note: InvestigationNote) => void = postNote;
 
-function countRun(): void {
-  runs++;
-  if (isInvestigating) post({ runs });
+function countRun(events: number): void {
+  used = { runs: used.runs + 1, events: used.events + events };
+  if (isInvestigating) post({ runs: used.runs });
 }
 
 // User errors are returned, and only internal errors are thrown.
 serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | FindingEntry | WorkerError> => {
   [setting, pulse, stopFlag] = [given, heartbeat, new Int32Array(given.stop)];
   try {
-    const loaded = await (scenario ??= loadWorkerScenario(setting).then((one) =>
-      observed(
-        countingRuns(
-          preferringNew(one, () => setting.known ?? []),
-          countRun,
-        ),
-      ),
-    ));
+    const loaded = await (scenario ??= loadWorkerScenario(setting).then(observed));
     isInvestigating = task.kind === 'investigate';
-    runs = 0;
+    used = { runs: 0, events: 0 };
     if (task.kind === 'report') {
       const { withPage } = await import('../output/finding-report.ts');
       const where = { ...task.where, one: { ...task.source, scenario: loaded } };
@@ -119,12 +108,12 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
       const done = await inOwnTurn(() => withHostGuard(() => runExperiment(loaded, setting, task.request)));
       return { ...done, ...observer.observed };
     }
-    if (task.kind === 'baseline' && runsPrograms(setting.source ?? {})) {
+    if (task.kind === 'baseline' && hasPrograms()) {
       const { withInputs } = await import('../../../programs/setup/inputs.ts');
       return await inOwnTurn(() => withInputs(() => withHostGuard(() => answer(loaded, task))));
     }
     const work = (): ReturnType<typeof answer> => answer(loaded, task);
-    if (runsPrograms(setting.source ?? {})) return await inOwnTurn(() => withHostGuard(work));
+    if (hasPrograms()) return await inOwnTurn(() => withHostGuard(work));
     return await inOwnTurn(() => rejectUnhandled(() => withHostGuard(() => withHostWrappers(work))));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)
@@ -149,11 +138,7 @@ function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' | '
     case 'investigate':
       return { ...lookInto(loaded, task), ...observer.observed };
     case 'record':
-      // A worker keeps the baseline of programs and the plan of a systematic search, so their runs would vary.
-      return {
-        ...record(loaded, task.index, task.schedule),
-        runs: runsPrograms(setting.source ?? {}) || setting.strategy === 'systematic' ? 1 : runs,
-      };
+      return record(loaded, task);
     case 'orders':
       return runOrderSearch(loaded, setting, task, stopped);
   }
@@ -169,32 +154,25 @@ function runBaseline(loaded: Scenario, time: number): Baseline {
     isCutShort ||= isUsed;
     return isUsed;
   };
-  const build: Scenario['build'] = (context) => {
-    (context.world as World).exploration.hasUsed = hasUsed;
-    return loaded.build(context);
-  };
+  const timed = withWorld(loaded, (world) => (world.exploration.hasUsed = hasUsed));
   const { seed, params } = setting;
-  const { result } = attempt({ ...loaded, build }, { seed, params, faults: [], sequences: 'explore' });
+  const { result } = attempt(timed, { seed, params, faults: [], sequences: 'explore' });
   if (result === undefined) return observer.observed;
   const { nodes, verdicts, sessions = [], diagnostics = [], routeWarnings, explored = [] } = result;
   const run = { nodes, verdicts, sessions, diagnostics, explored, ...(routeWarnings && { routeWarnings }) };
   return { ...observer.observed, run, isCutShort };
 }
 
-const observed = (loaded: Scenario): Scenario =>
-  watched(
-    {
-      ...(runsPrograms(setting.source ?? {}) ? withSharedBaseline(loaded) : loaded),
-      build(context) {
-        const world = context.world as World;
-        observer.follow(world);
-        if (world.experiment === undefined && setting.repros === undefined)
-          world.sequences ??= setting.sequences && sequencesFor(setting.sequences, world.seed);
-        return loaded.build(context);
-      },
-    },
-    { hasMilestones: runsPrograms(setting.source ?? {}) },
-  );
+function observed(given: Scenario): Scenario {
+  const preferring = preferringNew(given, () => setting.known ?? []);
+  const loaded = countingRuns(preferring, countRun);
+  const followed = withWorld(hasPrograms() ? withSharedBaseline(loaded) : loaded, (world) => {
+    observer.follow(world);
+    if (world.experiment === undefined && setting.repros === undefined)
+      world.sequences ??= setting.sequences && sequencesFor(setting.sequences, world.seed);
+  });
+  return watched(followed, { hasMilestones: hasPrograms() });
+}
 
 /** A neighbour can make up for a fault that has lost its effect, but not for a route that is gone. */
 const reviewRoutes = (result: RunResult, repro: Repro): RunResult =>
@@ -210,33 +188,19 @@ function searchOf(loaded: Scenario): Spaces {
 
 const publish: PilotProgress = (faults) => pulse.publish(faults);
 
-/** Returns the trial with this index. If its faults are known, no pilot runs. */
-function trialAt(space: SearchSpace, index: number, known: ScheduleJson | undefined): Trial {
-  if (known === undefined) return space.trial(index, publish);
-  return { ...space.inputsAt(index), faults: parseSchedule(known) };
-}
-
-/** A worker warns only once, so that other warnings keep their place. */
-let hasDiverged = false;
+/** A worker gives each kind of warning only once, so that other warnings keep their place. */
+const warned = new Set<'schedule' | 'field'>();
 
 function warnOfDivergence(seed: string): void {
-  if (hasDiverged) return;
-  hasDiverged = true;
-  observer.warn(
-    warning(
-      'unrepeatable-schedule',
-      seed,
-      `the schedule with seed ${seed} gave different results in two runs, so the scenario may not be deterministic. --check-determinism compares a sample of the schedules event by event`,
-    ),
-  );
+  const message = `the schedule with seed ${seed} gave different results in two runs, so the scenario may not be deterministic. --check-determinism compares a sample of the schedules event by event`;
+  if (!warned.has('schedule')) observer.warn(warning('unrepeatable-schedule', seed, message));
+  warned.add('schedule');
 }
 
-let hasNamedField = false;
-
-/** Names the field of the state in which two runs of a trial differ, once for each worker. Programs have no such fields. */
+/** Names the field of the state in which two runs of a trial differ. Programs have no such fields. */
 function warnOfField({ scenario }: SearchSpace, trial: Trial): void {
-  if (hasNamedField || runsPrograms(setting.source ?? {})) return;
-  hasNamedField = true;
+  if (warned.has('field') || hasPrograms()) return;
+  warned.add('field');
   const field = divergentFieldOf(scenario, optionsOf(trial));
   if (field !== undefined)
     observer.warn(warning('unrepeatable-schedule', trial.seed, `two runs with seed ${trial.seed} differ: ${field}`));
@@ -248,74 +212,59 @@ function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Sche
     if (!again && schedulesStopped()) return [];
     pulse.beginSchedule();
     const space = searchOf(loaded).spaceAt(index);
-    return index < space.size ? runSchedule(space, index) : [];
+    return index < space.size ? outcomeAt(space, index) : [];
   });
   return { outcomes, took: performance.now() - began };
 }
 
-function runSchedule(space: SearchSpace, index: number): TriagedOutcome {
-  const seed = space.seedAt(index);
-  const runner = runnerFor(space, seed);
-  const before = runs;
+function outcomeAt(space: SearchSpace, index: number): TriagedOutcome {
   let isUnrepeatable = false;
-  const evaluated = space.evaluate(index, {
+  const outcome = runSchedule(space, index, {
     progress: publish,
     withhold: () => pulse.publish(undefined),
     needsDigest: setting.needsDigests === true,
-    confirm: (trial) => runner.confirmed(trial),
-    keep: (trial, failed) => runner.add(trial, failed),
-    diverged: (isRepeated) => (isRepeated ? (isUnrepeatable = true) : warnOfDivergence(seed)),
+    diverged: (isRepeated) => (isRepeated ? (isUnrepeatable = true) : warnOfDivergence(space.seedAt(index))),
+    known: setting.known,
+    beforeRerun({ faults }) {
+      pulse.beat();
+      publish(faults);
+    },
   });
-  // These schedules share one run without faults, so its place in the count would depend on the workers.
-  const sharesBaseline = setting.strategy === 'systematic' && runsPrograms(setting.source ?? {});
-  const unknownToRunner = sharesBaseline ? 1 : runs - before - runner.count;
-  const outcome = triaged(withLocatedWarnings(evaluated, space), space, runner, setting.known ?? [], ({ faults }) => {
-    pulse.beat();
-    publish(faults);
-  });
-  if (isUnrepeatable) warnOfField(space, space.trialOf(evaluated));
-  const coverage = isUnrepeatable ? { ...outcome.coverage, unrepeatable: 1 } : outcome.coverage;
-  return { ...outcome, coverage, reruns: Math.max(0, unknownToRunner + runner.count - 1) };
+  if (isUnrepeatable) warnOfField(space, space.trialOf(outcome));
+  const { coverage } = withLocatedWarnings(outcome, space);
+  return { ...outcome, coverage: isUnrepeatable ? { ...coverage, unrepeatable: 1 } : coverage };
 }
 
-function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigation {
-  const { index, property, schedule, stage, minimiseRuns, futures } = inquiry;
+function lookInto(loaded: Scenario, request: InvestigationRequest): Investigation {
+  const { index, stage, minimiseRuns } = request;
   if (stopped() && minimiseRuns > 0) return { begun: false, runs: 0 };
   pulse.beginSchedule();
   const space = searchOf(loaded).spaceAt(index);
-  const drawn = trialAt(space, index, schedule);
-  publish(drawn.faults);
-  const isTriggerOnly = stage === 'trigger';
   // An investigation that has timed out is repeated without shrinking. Its recording may have been the cause.
-  const isRecorded = runsPrograms(setting.source ?? {}) && minimiseRuns > 0 && !isTriggerOnly;
-  const runner = runnerFor(space, drawn.seed, isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined);
-  const { trial } = space.decided({ trial: drawn, outcome: runner.of(drawn) }, runner.scenario);
-  const outcome = outcomeFrom(index, trial, runner.of(trial), space.safetyOnly);
-  // A failure that a known finding has masked shows only in a rerun.
-  if (!outcome.violated.includes(property) && setting.known === undefined) {
-    warnOfField(space, trial);
-    return { begun: true, runs: runner.count };
-  }
-  const investigated = investigate(space, outcome, property, {
-    minimiseRuns: stage === 'example' ? exampleBudget(minimiseRuns, trial.faults.length, outcome.events) : minimiseRuns,
-    futures,
+  const isRecorded = hasPrograms() && minimiseRuns > 0 && stage !== 'trigger';
+  const investigated = investigateFailure(space, request, {
     stop: stopped,
     known: setting.known,
     errorText: textOf,
     progress: (best) => post({ best }),
-    runs: runner,
-    isTriggerOnly,
+    publish,
+    repeat: isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined,
+    vanished: (trial) => warnOfField(space, trial),
   });
   return { begun: true, ...investigated };
 }
 
-function record(loaded: Scenario, index: number, known: ScheduleJson | undefined): Recording {
-  const trial = trialAt(searchOf(loaded).spaceAt(index), index, known);
+function record(loaded: Scenario, task: Extract<SearchTask, { kind: 'record' }>): Recording {
+  const trial = trialAt(searchOf(loaded).spaceAt(task.index), task, publish);
   const schedule = scheduleJson(trial.faults);
+  // A worker keeps the baseline of programs and the plan of a systematic search, so their further runs would vary.
+  const countsAll = !hasPrograms() && setting.strategy !== 'systematic';
+  const runsWith = (events: number): RunCounts => ({ sample: countsAll ? used : { runs: 1, events } });
   try {
-    return { schedule, ...reachingTheHost(() => run(listingState(loaded), { ...optionsOf(trial), record: true })) };
+    const recorded = reachingTheHost(() => run(listingState(loaded), { ...optionsOf(trial), record: true }));
+    return { schedule, ...recorded, runs: runsWith(recorded.result.engine.events) };
   } catch (error) {
     if (error instanceof ConfigError || !(error instanceof Error)) throw error;
-    return { schedule, error: error.message };
+    return { schedule, error: error.message, runs: runsWith(0) };
   }
 }

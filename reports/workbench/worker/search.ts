@@ -13,6 +13,8 @@ import {
   type Scenario,
 } from '../../../sim/index.ts';
 import { conditionsOf, withExtension } from '../../../sim/base/run-seed.ts';
+import { Coordinator } from '../../../sim/search/coordinator.ts';
+import { outcomeFrom, type SearchOutcome } from '../../../sim/search/coverage/outcome.ts';
 import { searchAgain } from '../../../sim/search/shrinking/second-search.ts';
 import { withoutExtensionEffects } from '../../../sim/search/trials/extension-effects.ts';
 import { TrialRuns } from '../../../sim/search/trials/trial-runs.ts';
@@ -24,6 +26,8 @@ import { withUnits } from '../../../explain/base/quantity.ts';
 import { unusedNodes } from '../../map/map-nodes.ts';
 import { warningText } from '../../model/warning-sections.ts';
 import type { FoundFault, WorkerMessage } from '../messages.ts';
+
+type Found = NonNullable<Extract<WorkerMessage, { kind: 'hunted' }>['found']>;
 
 const RANDOM_FAULTS: NemesisProfile = {
   name: 'accidents',
@@ -67,6 +71,26 @@ function withLimits(scenario: Scenario, baseline: RunResult): Scenario {
   return { ...scenario, nemesis: { ...nemesis, limits: (built) => ({ ...nemesis.limits(built), ...own }) } };
 }
 
+/** Shrinks the faults of a failure, in the form in which YAML states them. `stop` is called before each run. */
+function shrunk(search: SearchSpace, outcome: SearchOutcome, property: string, stop: () => boolean): Found {
+  const { scenario } = search;
+  const trial = search.trialOf(outcome);
+  const storm = search.stormAt(outcome.index);
+  const runs = new TrialRuns(scenario);
+  const options = { property, budget: SHRINKING_RUNS, stop };
+  const again = storm && searchAgain(runs, storm, trial, { ...options, keepsSeed: true });
+  const smallest =
+    (again && minimiseFaultsOnly(scenario, asWritten(again), options)) ?? minimiseFaultsOnly(scenario, trial, options);
+  const { message = '' } = (smallest ?? runs.of(trial)).result?.verdicts.find(({ check }) => check === property) ?? {};
+  const { faults, seed } = smallest?.trial ?? trial;
+  return {
+    faults: faults.flatMap(written),
+    ...(seed !== scenario.seed && { seed }),
+    promise: property,
+    measured: withUnits(message),
+  };
+}
+
 /** Tries up to `most` schedules, and shrinks the first that violates a check which is not violated without faults. */
 export function searchFaults(design: Scenario, most: number, report: (message: WorkerMessage) => void): void {
   const seed = conditionsOf(design.seed).base;
@@ -76,42 +100,28 @@ export function searchFaults(design: Scenario, most: number, report: (message: W
   const scenario = withLimits(design, baseline);
   const search = new DesignSearch(scenario, { seed, profile: RANDOM_FAULTS, freeze: false });
   const harms = [...(baseline.diagnostics ?? [])];
-  const warnings = (): readonly string[] => onePerSubject(harms.filter(isAboutWork)).map(warningText);
   let runs = 1;
-  for (let index = 0; canFail && index < most - 1; index++) {
+  const countRun = (breaks?: string): false => {
+    report({ kind: 'hunting', runs: ++runs, of: most, ...(breaks !== undefined && { breaks }) });
+    return false;
+  };
+  const outcomeAt = (index: number): SearchOutcome => {
     const trial = asWritten(search.trial(index));
-    if (trial.faults.length === 0) continue;
-    report({ kind: 'hunting', runs: ++runs, of: most });
-    const failed = run(scenario, optionsOf(trial));
-    harms.push(...(failed.diagnostics ?? []));
-    const storm = search.stormAt(index);
-    const ignored = storm === undefined ? brokenAnyway : [...brokenAnyway, ...search.objectives];
-    const violated = failuresOf(withoutExtensionEffects(scenario, trial, { result: failed }), false);
-    const property = violated.find((check) => !ignored.includes(check));
-    if (property === undefined) continue;
-    const stop = (): boolean => {
-      report({ kind: 'hunting', runs: ++runs, of: most, breaks: property });
-      return false;
-    };
-    const options = { property, budget: SHRINKING_RUNS, stop };
-    const again = storm && searchAgain(new TrialRuns(scenario), storm, trial, { ...options, keepsSeed: true });
-    const smallest =
-      (again && minimiseFaultsOnly(scenario, asWritten(again), options)) ??
-      minimiseFaultsOnly(scenario, trial, options);
-    const { message = '' } = (smallest?.result ?? failed).verdicts.find(({ check }) => check === property) ?? {};
-    const found = smallest?.trial ?? trial;
-    return report({
-      kind: 'hunted',
-      runs,
-      brokenAnyway,
-      warnings: warnings(),
-      found: {
-        faults: found.faults.flatMap(written),
-        ...(found.seed !== design.seed && { seed: found.seed }),
-        promise: property,
-        measured: withUnits(message),
-      },
-    });
-  }
-  report({ kind: 'hunted', runs, brokenAnyway, warnings: warnings() });
+    if (trial.faults.length === 0) return { ...outcomeFrom(index, trial, { result: baseline }, false), violated: [] };
+    countRun();
+    const result = run(scenario, optionsOf(trial));
+    harms.push(...(result.diagnostics ?? []));
+    const ignored = search.stormAt(index) === undefined ? brokenAnyway : [...brokenAnyway, ...search.objectives];
+    const outcome = outcomeFrom(index, trial, withoutExtensionEffects(scenario, trial, { result }), false);
+    return { ...outcome, violated: outcome.violated.filter((check) => !ignored.includes(check)) };
+  };
+  const { nodes } = search.nemesis.topology;
+  const coordinator = new Coordinator({ nodes, count: canFail ? most - 1 : 0, bail: true, minimised: true });
+  let task = coordinator.next();
+  let last: SearchOutcome | undefined;
+  for (; typeof task === 'number'; task = coordinator.next()) coordinator.addBatch([(last = outcomeAt(task))]);
+  const property = task?.property;
+  const found = last && property !== undefined && shrunk(search, last, property, () => countRun(property));
+  const warnings = onePerSubject(harms.filter(isAboutWork)).map(warningText);
+  report({ kind: 'hunted', runs, brokenAnyway, warnings, ...(found && { found }) });
 }

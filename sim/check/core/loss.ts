@@ -16,6 +16,8 @@ export interface Loss {
   readonly acknowledged: number;
   /** The node that acknowledged the first lost operation and the time, if the client did not call that node itself. */
   readonly stored?: { readonly node: string; readonly at: Micros };
+  /** @internal The setting that keeps acknowledged writes through a failover, if the store has one and lacks it. */
+  readonly failoverHint?: string;
   /** The cause of the first loss, if known. */
   readonly by?: LossCause;
 }

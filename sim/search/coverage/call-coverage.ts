@@ -1,4 +1,5 @@
 /** The coverage of a systematic search: which calls it has failed in which ways. */
+import { mergeBy } from './merge.ts';
 
 /** In the order in which a search tries them. */
 export const CALL_FAILURES = [
@@ -58,15 +59,8 @@ const rankOf = (result: CallResult | undefined): number =>
   result === undefined ? -1 : CALL_STATUSES.indexOf(result.status);
 
 /** Joins the entries of each call. The result is sorted, and does not depend on the order of the input. */
-export function mergeCalls(calls: readonly CallCoverage[]): readonly CallCoverage[] {
-  const merged = new Map<string, CallCoverage>();
-  for (const call of calls) {
-    const key = callKey(call);
-    const known = merged.get(key)?.failures;
-    merged.set(key, known === undefined ? call : { ...call, failures: joined(known, call.failures) });
-  }
-  return [...merged.keys()].sort().map((key) => merged.get(key) as CallCoverage);
-}
+export const mergeCalls = (calls: readonly CallCoverage[]): readonly CallCoverage[] =>
+  mergeBy(calls, callKey, (a, b) => ({ ...b, failures: joined(a.failures, b.failures) }));
 
 const joined = (a: CallCoverage['failures'], b: CallCoverage['failures']): CallCoverage['failures'] =>
   Object.fromEntries(

@@ -1,15 +1,7 @@
 /** Merges the session summaries of runs. The result does not depend on their order or grouping. */
 import { CONNECTION_ERROR } from '../../base/connection-errors.ts';
 import type { RouteSummary, SessionSummary } from '../../run/session-summary.ts';
-
-function mergeBy<T>(all: readonly T[], keyOf: (one: T) => string, merge: (a: T, b: T) => T): T[] {
-  const merged = new Map<string, T>();
-  for (const one of all) {
-    const known = merged.get(keyOf(one));
-    merged.set(keyOf(one), known === undefined ? one : merge(known, one));
-  }
-  return [...merged.keys()].sort().map((key) => merged.get(key) as T);
-}
+import { mergeBy } from './merge.ts';
 
 /** Orders reasons. A fault may cause a failed login, a 5xx status, an outage or a missing response, so those say least. */
 const rankOf = ({ status, sent, reason }: RouteSummary): string =>

@@ -1,6 +1,7 @@
 /** Counts the reasons why the runs of a search had no verdict. */
 import { NOT_EVALUATED } from '../../base/undecided.ts';
 import type { Verdict } from '../../check/core/verdict.ts';
+import { mergeBy } from './merge.ts';
 
 export interface UndecidedReason {
   /** The `reason` and the check of one such verdict. A search file from before 0.6.0 has neither. */
@@ -36,12 +37,9 @@ export function reasonsOf(undecided: readonly Verdict[]): readonly UndecidedReas
 
 /** Adds up equal reasons. It keeps those that sort first, so the result does not depend on the merge order. */
 export function mergeReasons(reasons: readonly UndecidedReason[]): readonly UndecidedReason[] {
-  const merged = new Map<string, UndecidedReason>();
-  for (const reason of reasons) {
-    const key = keyOf(reason);
-    const known = merged.get(key) ?? { ...reason, runs: 0 };
-    merged.set(key, { ...(rankOf(known) < rankOf(reason) ? known : reason), runs: known.runs + reason.runs });
-  }
-  const keys = [...merged.keys()].sort().slice(0, MAX_REASONS);
-  return keys.map((key) => merged.get(key) as UndecidedReason);
+  const merge = (a: UndecidedReason, b: UndecidedReason): UndecidedReason => ({
+    ...(rankOf(a) < rankOf(b) ? a : b),
+    runs: a.runs + b.runs,
+  });
+  return mergeBy(reasons, keyOf, merge).slice(0, MAX_REASONS);
 }

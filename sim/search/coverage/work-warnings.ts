@@ -1,7 +1,7 @@
 /** Collects the lost and repeated work that no check covers, over all schedules of a search. */
-import { groupBy, sum } from '../../base/collections.ts';
 import { isAboutWork, onePerSubject, warning, warningKey, type Warning } from '../../base/warning.ts';
 import type { RunResult } from '../../run/result.ts';
+import { mergeBy } from './merge.ts';
 
 /** A warning with the number of schedules that had it, and the one with the fewest faults. */
 export interface WorkWarning extends Warning {
@@ -22,9 +22,7 @@ export const workWarningsOf = ({ diagnostics = [], seed, schedule }: RunResult, 
 
 /** The result does not depend on the order of the warnings. */
 export const mergeWorkWarnings = (all: readonly WorkWarning[]): WorkWarning[] =>
-  [...groupBy(all, warningKey)]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([, same]) => ({
-      ...(same.toSorted((a, b) => a.schedule.length - b.schedule.length || a.index - b.index)[0] as WorkWarning),
-      count: sum(same.map(({ count }) => count)),
-    }));
+  mergeBy(all, warningKey, (a, b) => ({
+    ...((a.schedule.length - b.schedule.length || a.index - b.index) <= 0 ? a : b),
+    count: a.count + b.count,
+  }));

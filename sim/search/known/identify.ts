@@ -1,5 +1,5 @@
 /** Derives the entry that accepts a finding. */
-import { isAccepted } from '../../base/errors.ts';
+import { unlessInvalid } from '../../base/errors.ts';
 import type { FaultSchedule } from '../../faults/core/schedule.ts';
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import { topologyOf } from '../../run/topology-of.ts';
@@ -43,11 +43,8 @@ export function identify(
     return { ...named, faults: [`${ANY_FAULT} on ${isOnly ? groupOf(single) : single.id}`] };
   }
   let { faults } = trial;
-  const fails = (rest: FaultSchedule): boolean => {
-    let isSame = false;
-    isAccepted(() => (isSame = answerOf(runs.of({ ...trial, faults: rest }), property, safetyOnly, way) === 'same'));
-    return isSame;
-  };
+  const fails = (rest: FaultSchedule): boolean =>
+    unlessInvalid(() => answerOf(runs.of({ ...trial, faults: rest }), property, safetyOnly, way)) === 'same';
   // A storm has dozens of patterns, and needs few of them. Removing them by halves takes fewer runs.
   const pending = [patternsOf(faults, nodes)];
   for (let texts = pending.pop(); texts !== undefined; texts = pending.pop()) {

@@ -9,13 +9,15 @@
  * The result depends only on the trial and the entries, and therefore not on workers or shards. A bug that needs the
  * faults of an entry, and violates its check in the same way, is indistinguishable from it.
  */
-import { ConfigError } from '../../base/errors.ts';
+import { unlessInvalid } from '../../base/errors.ts';
 import { checkIdOf } from '../../check/core/check-id.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import { Reanchoring } from '../shrinking/reanchor.ts';
 import { otherKinds } from '../shrinking/weaken.ts';
-import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
+import type { SearchOutcome } from '../coverage/outcome.ts';
+import type { SearchSpace } from '../strategies/search.ts';
 import { answerOf, Oracle } from '../trials/oracle.ts';
+import type { RunCounts } from '../trials/run-counter.ts';
 import type { TrialRuns } from '../trials/trial-runs.ts';
 import { failuresOf, keyOf, type Trial } from '../trials/trial.ts';
 import { violationKind } from '../trials/violation-kind.ts';
@@ -28,8 +30,8 @@ export interface TriagedOutcome extends SearchOutcome {
   /** The positions of the scenario's known findings that have occurred. Absent if none has. */
   readonly known?: readonly number[];
   readonly matched?: readonly Match[];
-  /** The number of simulations beyond the first that it took to get this outcome. */
-  readonly reruns?: number;
+  /** @internal The simulations that it took to get this outcome. Absent if the schedule has lost its worker. */
+  readonly runsByPurpose?: RunCounts;
 }
 
 /** A problem that the entry at `position` has accepted without naming it, as the entry that names it. */
@@ -113,16 +115,12 @@ export class Triage {
       let reruns: readonly Trial[] | undefined;
       // The first entry that applies decides. The others are tested too, because entries can overlap.
       for (const [position, { faults }] of candidates) {
-        try {
-          const patterns = faults?.map((text) => parseFaultPattern(text, 'faults'));
-          const own = this.test(violation, position, patterns, weakens);
-          // The failure remains without this entry's faults, so its rerun is triaged instead.
-          if (reruns === undefined && own !== undefined && !this.occurred.has(position)) return own;
-          reruns ??= own;
-        } catch (error) {
-          // The remaining faults are no valid schedule, so nothing shows that the entry is the cause.
-          if (!(error instanceof ConfigError)) throw error;
-        }
+        const patterns = faults?.map((text) => parseFaultPattern(text, 'faults'));
+        // If the remaining faults are no valid schedule, nothing shows that the entry is the cause.
+        const own = unlessInvalid(() => this.test(violation, position, patterns, weakens));
+        // The failure remains without this entry's faults, so its rerun is triaged instead.
+        if (reruns === undefined && own !== undefined && !this.occurred.has(position)) return own;
+        reruns ??= own;
       }
       if (reruns !== undefined) return reruns;
     }

@@ -21,7 +21,7 @@ import { orderRules, type ChosenOrder, type OrderOptions, type OrderRules } from
 import { nemesisOf } from '../../run/topology-of.ts';
 import { withIdleWorld } from '../../run/world-of.ts';
 import { mergeCoverage, neverFired, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
-import { outcomeFrom, type SearchOutcome } from '../strategies/search.ts';
+import { outcomeFrom, type SearchOutcome } from '../coverage/outcome.ts';
 import { attempt, checkLastingState, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
 import { describeOrder, DecisionRecorder, type OrderFinding } from './order-finding.ts';
 import type { StrategyState, Strategy } from './order-strategy.ts';
@@ -237,18 +237,9 @@ class Exploration {
   private note(property: string, { order, index }: OrderOutcome): void {
     const { safetyOnly = true, minimiseRuns = 200, errorText = ({ message }) => message } = this.options;
     const known = this.findings.get(property);
-    this.findings.set(
-      property,
-      known === undefined
-        ? describeOrder(this.scenario, this.trial, order, index, {
-            property,
-            safetyOnly,
-            budget: minimiseRuns,
-            stop: this.stop,
-            errorText,
-          })
-        : { ...known, count: known.count + 1 },
-    );
+    const evaluation = { property, safetyOnly, budget: minimiseRuns, stop: this.stop, errorText };
+    const repeated = known && { ...known, count: known.count + 1 };
+    this.findings.set(property, repeated ?? describeOrder(this.scenario, this.trial, order, index, evaluation));
   }
 
   summary(ended: OrderSummary['ended']): OrderSummary {

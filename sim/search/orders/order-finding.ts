@@ -6,7 +6,7 @@ import { reproOf } from '../../run/repro.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { replayOrder, type Alternative, type ChosenOrder, type Director } from '../../world/director.ts';
 import { ddmin } from '../shrinking/ddmin.ts';
-import { answerOf } from '../trials/oracle.ts';
+import { answerOf, type OracleOptions } from '../trials/oracle.ts';
 import { classifyViolation, violationKind } from '../trials/violation-kind.ts';
 import { attempt, type Attempt, type ErrorText, type Trial } from '../trials/trial.ts';
 import { abortedResult, classifyError } from '../../run/aborted-run.ts';
@@ -75,12 +75,7 @@ function deviationText(chosen: Alternative, first: Alternative): string {
   return `${chosen.text()} (${chosen.event}) ${what}${instead}`;
 }
 
-interface Evaluation {
-  readonly property: string;
-  readonly safetyOnly: boolean;
-  /** The maximum number of runs for shrinking. */
-  readonly budget: number;
-  /** Called before each run. Return true to stop early. */
+interface Evaluation extends Required<Pick<OracleOptions, 'property' | 'safetyOnly' | 'budget'>> {
   readonly stop: () => boolean;
   readonly errorText: ErrorText;
 }
@@ -118,15 +113,7 @@ export function describeOrder(
     if (fails && shorter.deviations.length <= example.deviations.length) example = shorter;
     return fails;
   });
-  return describe(example, property, run, errorText);
-}
-
-function describe(
-  { order, deviations, outcome }: Example,
-  property: string,
-  run: number,
-  errorText: ErrorText,
-): OrderFinding {
+  const { order, deviations, outcome } = example;
   const { result, thrown } = outcome;
   const shown = result ?? abortedResult(thrown);
   const verdict = result?.verdicts.find((one) => isCheckNamed(one, property));

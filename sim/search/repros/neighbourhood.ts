@@ -19,7 +19,9 @@ import { replayOptionsOf, type Repro } from '../../run/repro.ts';
 import type { RunResult } from '../../run/result.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { extendedNemesis } from '../../run/topology-of.ts';
-import { SearchSpace, type SearchOutcome, type StormOrigin } from '../strategies/search.ts';
+import type { SearchOutcome } from '../coverage/outcome.ts';
+import { MixedSearch, type MixedSearchOptions } from '../strategies/mixed-search.ts';
+import { SearchSpace, type StormOrigin } from '../strategies/search.ts';
 import type { Piloting } from '../strategies/sources.ts';
 import { Storm } from '../strategies/storm.ts';
 import type { Turn } from '../strategies/strategy.ts';
@@ -152,4 +154,21 @@ export class Neighbourhood extends SearchSpace {
   private stream(name: string, index: number): RandomStream {
     return new RandomStream(this.options.seed, `neighbour/${name}/${index}`);
   }
+}
+
+export type Spaces = Pick<MixedSearch, 'spaceAt'>;
+
+/** Chooses between an ordinary search and one around repros. Repros take turns, so each runs before any neighbour. Those of experiments have no schedules. */
+export function spacesOf(
+  scenario: Scenario,
+  options: MixedSearchOptions,
+  repros: readonly Repro[] = [],
+  review?: NeighbourhoodOptions['review'],
+): Spaces {
+  const own = repros.filter(({ experiment }) => experiment === undefined);
+  if (own.length === 0) return new MixedSearch(scenario, options);
+  const spaces = own.map(
+    (repro) => new Neighbourhood(scenario, repro, { seed: options.seed, stride: own.length, review }),
+  );
+  return { spaceAt: (index) => spaces[index % spaces.length] as SearchSpace };
 }

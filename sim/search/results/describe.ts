@@ -9,7 +9,9 @@ import { topologyOf } from '../../run/topology-of.ts';
 import { placesOf } from '../known/fault-pattern.ts';
 import type { Minimised } from '../shrinking/minimise.ts';
 import type { NecessityRow } from '../shrinking/necessity.ts';
-import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
+import type { SearchOutcome } from '../coverage/outcome.ts';
+import type { SearchSpace } from '../strategies/search.ts';
+import { faultTargets } from '../trials/fault-places.ts';
 import { causesOf, signatureOf } from '../trials/signature.ts';
 import { failuresOf, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
 import { classifyViolation, NOT_RECOVERED, violationKind } from '../trials/violation-kind.ts';
@@ -72,6 +74,7 @@ export function describe(
   const isReduced = (trial.limited ?? trial.sequences ?? steps.nodes) !== undefined && load.to < load.from;
   const { nodes } = topologyOf(scenario, trial.params);
   const alsoViolates = result === undefined ? [] : otherViolations(result, verdict, safetyOnly);
+  const needed = trial.faults.filter(({ id }) => table.find((row) => row.id === id)?.hasSameCheck !== true);
   const storm = space.stormOriginAt(outcome.index);
   const finding = {
     check: verdict === undefined ? property : checkIdOf(verdict),
@@ -93,6 +96,7 @@ export function describe(
     drawn: outcome.schedule,
     schedule: scheduleJson(trial.faults),
     ...placesOf(trial.faults, nodes),
+    targets: faultTargets(needed, nodes),
     causes: causesOf(remainingOf(drawn, minimised), nemesis.topology.nodes),
     ...(result === undefined ? { broken: { seed: trial.seed, params: trial.params } } : {}),
     minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }) },

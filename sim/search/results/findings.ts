@@ -18,7 +18,8 @@
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
 import { parseSchedule } from '../../faults/core/schedule.ts';
 import type { Investigated } from './investigate.ts';
-import type { SearchOutcome } from '../strategies/search.ts';
+import type { SearchOutcome } from '../coverage/outcome.ts';
+import { addCounts, countsIn, totalOf, type RunCounts } from '../trials/run-counter.ts';
 import { hasPrograms } from '../trials/shrink-budget.ts';
 import { causesOf, componentCauses, subjectSignature } from '../trials/signature.ts';
 import { NOT_RECOVERED } from '../trials/violation-kind.ts';
@@ -37,10 +38,14 @@ export interface FindingsOptions {
    * waits for `close`, so that the runs go to those with the fewest kinds of fault.
    */
   readonly isFrugal?: boolean | undefined;
+  /** Whether some findings are accepted. */
+  readonly hasKnown?: boolean | undefined;
 }
 
 /** The runs that a frugal search spends on the further triggers of each check. */
 const FURTHER_RUNS = { models: 80, programs: 15 } as const;
+/** The events that it spends on the further triggers of all checks of models together. */
+const FURTHER_EVENTS = 300_000;
 
 /** A failing schedule, reduced to the fields needed to detect duplicates. */
 export interface FailedSchedule {
@@ -110,8 +115,6 @@ export class Findings {
   readonly notReproduced: number[] = [];
   /** The number of failures that were not investigated because the search ended first. */
   unexamined = 0;
-  /** The number of runs that the investigations used. */
-  runs = 0;
   /** The investigations that produced the findings. */
   readonly examined: Examined[] = [];
   private readonly options: FindingsOptions;
@@ -126,6 +129,7 @@ export class Findings {
   private readonly kinds = new Set<string>();
   /** The runs spent on deferred failures, by `accountOf`. */
   private readonly spent = new Map<string, number>();
+  private spentEvents = 0;
   /** The examples that are being shrunk. */
   private examples: Explanation[] = [];
   private isClosed = false;
@@ -138,6 +142,11 @@ export class Findings {
   /** The findings so far. */
   get found(): readonly Finding[] {
     return groupFindings(this.explanations.map(({ finding }) => finding));
+  }
+
+  /** The runs that the investigations used. */
+  get runs(): RunCounts {
+    return addCounts(this.examined.map(countsIn));
   }
 
   /** Adds the outcome of a schedule. Call it in schedule order. Returns the stored record if the schedule failed. */
@@ -164,8 +173,24 @@ export class Findings {
 
   /** Returns the faults from which the investigation of a wanted failure starts, if they are known. */
   scheduleOf(wanted: Wanted): SearchOutcome['schedule'] | undefined {
-    if (wanted.stage !== 'example') return this.queue.find(({ index }) => index === wanted.index)?.schedule;
-    return this.explanationOf(wanted)?.finding.schedule;
+    if (wanted.stage === 'example') return this.explanationOf(wanted)?.finding.schedule;
+    const isWanted = ({ property }: Violation): boolean => property === wanted.property;
+    const failure = this.queue.find(({ index, open }) => index === wanted.index && open.some(isWanted));
+    const violation = failure?.open.find(isWanted);
+    return (violation && this.sharedTrigger(wanted.index, violation)?.schedule) ?? failure?.schedule;
+  }
+
+  /** Whether the checks of one schedule are investigated in turn, so that each can start from the trigger of an earlier one. */
+  private get sharesTriggers(): boolean {
+    // That trigger may be accepted for the later check, and would then hide its other causes.
+    return this.options.isFrugal === true && this.options.hasKnown !== true && !hasPrograms(this.options);
+  }
+
+  /** Returns the finding of another check in the same schedule, if its faults cause this violation too. */
+  private sharedTrigger(index: number, violation: Violation): Finding | undefined {
+    return (this.sharesTriggers ? this.explanations : [])
+      .map(({ finding }) => finding)
+      .find((one) => one.index === index && one.alsoViolates?.map(kindKey).includes(kindKey(violation)));
   }
 
   /** Takes the result of an investigation, which may not be wanted yet. */
@@ -195,10 +220,13 @@ export class Findings {
    */
   wanted(most: number, idle: boolean): readonly Wanted[] {
     const wanted = this.examples.map(exampleRequest).filter((one) => !this.answers.has(wantedKey(one)));
+    const unsettled = new Set<number>();
     for (const failure of this.queue) {
       for (const violation of failure.open) {
+        if (this.isNeedless(failure, violation) || unsettled.has(failure.index)) continue;
+        if (this.sharesTriggers) unsettled.add(failure.index);
         const request = this.requestFor(failure, violation);
-        if (this.answerTo(request) !== undefined || this.isNeedless(failure, violation)) continue;
+        if (this.answerTo(request) !== undefined) continue;
         if (idle || wanted.every(({ property }) => property !== request.property)) wanted.push(request);
         if (wanted.length >= (this.isExpedited ? 1 : most)) return wanted;
       }
@@ -240,7 +268,8 @@ export class Findings {
         const request = exampleRequest(one);
         const answer = this.answers.get(wantedKey(request));
         if (answer === undefined) return;
-        this.record(request, answer);
+        this.examined.push({ ...request, ...answer });
+        if (answer.finding === undefined) this.lose(request.index);
         one.finding = continued(one.finding, answer.finding);
         one.wasExample = true;
         this.examples.shift();
@@ -268,16 +297,15 @@ export class Findings {
     const request = this.requestFor(failure, violation);
     const answer = this.answerTo(request);
     if (answer === undefined) return false;
-    this.record(request, answer);
-    if (isDeferred) this.spent.set(accountOf(violation), this.spentOn(violation) + answer.runs);
-    if (answer.finding === undefined) this.lose(index);
-    else this.keep(this.named(answer.finding), violation);
-    return true;
-  }
-
-  private record(request: Wanted, answer: Investigated): void {
-    this.runs += answer.runs;
     this.examined.push({ ...request, ...answer });
+    if (isDeferred) {
+      this.spent.set(accountOf(violation), this.spentOn(violation) + answer.runs);
+      this.spentEvents += totalOf(countsIn(answer)).events;
+    }
+    const shared = this.sharedTrigger(index, violation);
+    if (answer.finding === undefined) this.lose(index);
+    else this.keep(this.named({ ...answer.finding, ...(shared && { drawn: shared.drawn }) }), violation);
+    return true;
   }
 
   private keep(found: Finding, { property, way }: Violation): void {
@@ -314,8 +342,9 @@ export class Findings {
 
   /** Returns whether a violation is a duplicate, or there are no runs left for it. */
   private isNeedless({ causes, isDeferred }: Failure, violation: Violation): boolean {
-    const most = FURTHER_RUNS[hasPrograms(this.options) ? 'programs' : 'models'];
-    if (isDeferred && this.spentOn(violation) >= most) return true;
+    const subject = hasPrograms(this.options) ? 'programs' : 'models';
+    if (isDeferred && this.spentOn(violation) >= FURTHER_RUNS[subject]) return true;
+    if (isDeferred && subject === 'models' && this.spentEvents >= FURTHER_EVENTS) return true;
     return this.explanations.some(
       (one) => this.explains(one, violation, causes) || (this.isExpedited && one.property === violation.property),
     );

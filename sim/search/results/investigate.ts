@@ -15,7 +15,8 @@ import { answerOf } from '../trials/oracle.ts';
 import { RegressionTests } from '../shrinking/regression.ts';
 import { searchAgain } from '../shrinking/second-search.ts';
 import { removeUnnecessaryFaults } from '../shrinking/unnecessary-faults.ts';
-import type { SearchOutcome, SearchSpace } from '../strategies/search.ts';
+import type { SearchOutcome } from '../coverage/outcome.ts';
+import type { SearchSpace } from '../strategies/search.ts';
 import type { StormPlan } from '../strategies/storm.ts';
 import {
   defaultBudget,
@@ -25,9 +26,10 @@ import {
   TRIGGER_BUDGET,
   type RunLimits,
 } from '../trials/shrink-budget.ts';
-import { describeSloFailure, FullLoadRuns, hasSlo, recoveryOf, withoutBystanders } from './slo-finding.ts';
+import { describeSloFailure, hasSlo, recoveryOf, withoutBystanders } from './slo-finding.ts';
 import type { Finding } from './summary.ts';
 import { Timing } from '../shrinking/timing.ts';
+import type { RunCounts } from '../trials/run-counter.ts';
 import { TrialRuns, type RecentRuns, type Repeat } from '../trials/trial-runs.ts';
 import type { ErrorText, Trial } from '../trials/trial.ts';
 import { NOT_RECOVERED, violationKind } from '../trials/violation-kind.ts';
@@ -61,25 +63,13 @@ export interface InvestigateOptions {
    * @defaultValue Only the final finding is returned.
    */
   readonly progress?: ((best: Finding) => void) | undefined;
-  /**
-   * Does the run that confirms the finding of programs, unless `runs` is given.
-   * @internal
-   */
-  readonly repeat?: Repeat | undefined;
-  /**
-   * The runner of the investigation, if the caller has already used it to repeat the schedule.
-   * @internal
-   */
-  readonly runs?: TrialRuns | undefined;
-  /**
-   * Whether only to find out which faults trigger the failure. The finding then has no necessity table or regression test.
-   * @internal
-   */
+}
+
+/** The options that only a search passes. */
+export interface AnalysisOptions extends InvestigateOptions {
+  /** Whether only to find out which faults trigger the failure. The finding then has no necessity table or regression test. */
   readonly isTriggerOnly?: boolean | undefined;
-  /**
-   * The scenario's known findings. The investigation starts from the rerun that they do not explain.
-   * @internal
-   */
+  /** The scenario's known findings. The investigation starts from the rerun that they do not explain. */
   readonly known?: readonly FindingIdentity[] | undefined;
 }
 
@@ -89,10 +79,6 @@ const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
   stop: true,
   errorText: true,
   progress: true,
-  repeat: true,
-  runs: true,
-  isTriggerOnly: true,
-  known: true,
 };
 
 /** The result of `investigate`. */
@@ -101,6 +87,8 @@ export interface Investigated {
   readonly finding?: Finding;
   /** The number of simulations. */
   readonly runs: number;
+  /** @internal */
+  readonly runsByPurpose?: RunCounts;
 }
 
 const INSTANTS = 9;
@@ -134,7 +122,7 @@ export function investigate(
   options: InvestigateOptions = {},
 ): Investigated {
   checkOptions(options, INVESTIGATE_OPTIONS, 'investigate');
-  const { runs = runnerFor(space, outcome.seed, options.repeat) } = options;
+  const runs = runnerFor(space, outcome.seed);
   const finding = findNew({ space, runs, property, options }, outcome);
   return { ...(finding && { finding }), runs: runs.count };
 }
@@ -143,17 +131,18 @@ interface Inquiry {
   readonly space: SearchSpace;
   readonly runs: TrialRuns;
   readonly property: string;
-  readonly options: InvestigateOptions;
+  readonly options: AnalysisOptions;
 }
 
 /** Analyses the violation in a form that no known finding explains. */
-function findNew(inquiry: Inquiry, outcome: SearchOutcome): Finding | undefined {
+export function findNew(inquiry: Inquiry, outcome: SearchOutcome): Finding | undefined {
   const { space, runs, property, options } = inquiry;
   const { known = [], stop, isTriggerOnly } = options;
   const storm = isTriggerOnly ? undefined : space.stormAt(outcome.index);
   if (known.length === 0) return analyse(inquiry, outcome, storm);
   const drawn = space.trialOf(outcome);
-  const { trial, way = '' } = new Triage(space, runs, known, stop).visit(drawn).open.get(property) ?? {};
+  const { open } = runs.counter.during('identify', () => new Triage(space, runs, known, stop).visit(drawn));
+  const { trial, way = '' } = open.get(property) ?? {};
   if (trial === undefined) return undefined;
   const rerun = { ...outcome, schedule: scheduleJson(trial.faults), violated: [property], ways: [way] };
   const hasSlipped = (one: Finding | undefined): boolean =>
@@ -177,10 +166,10 @@ function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): F
   let drawn = space.trialOf(outcome);
   const operations = runs.of(drawn).result?.operations.length ?? 0;
   const most = runLimitsOf(budget, runs.count);
-  const fullLoad = new FullLoadRuns(runs);
   const findingOf = (minimised: Minimised, table: readonly NecessityRow[] = []): Finding =>
     describe(space, outcome, property, { drawn, minimised, table, errorText, limits, operations });
   const report = (best: Minimised): void => progress?.(findingOf(best));
+  runs.counter.purpose = isTriggerOnly ? 'trigger' : 'shrink';
   runs.limit = most.secondSearch;
   if (storm !== undefined && budget > 0 && answerOf(runs.of(drawn), property, safetyOnly) === 'same') {
     const keep = (trial: Trial): void => {
@@ -192,27 +181,28 @@ function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): F
   }
   runs.limit = most.shrinking;
   const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;
-  const start = staysDown && !stop() ? withoutBystanders(drawn, property, fullLoad) : drawn;
+  const start = staysDown && !stop() ? withoutBystanders(drawn, property, runs) : drawn;
   const found =
     budget === 0
       ? unshrunk(runs, start, { property, safetyOnly, stop })
       : shrink(runs, start, { property, safetyOnly, stop, ...limits, progress: report });
   if (found === undefined) return undefined;
   if (budget === 0) report({ ...found, ended: 'stopped' });
+  runs.counter.purpose = 'explain';
   const isOver = (): boolean => budget === 0 || stop() || runs.count >= most.explaining;
   const evaluation = { property, safetyOnly, way: found.result && violationKind(found.result, property) };
   const testing = { ...evaluation, ignoresHealing: isQuick && isSafetyFailure(found.result, property) };
   const { minimised, table } = removeUnnecessaryFaults(runs, found, testing, () => isTriggerOnly || isOver());
   const shrunk = { drawn, minimised, table, evaluation, budget, isQuick, most };
-  const impact = (isThorough: boolean): Partial<Finding> =>
-    serviceImpact(space, drawn, property, { minimised, fullLoad, isThorough });
   const described = findingOf(minimised, table);
   const finding: Finding = {
     ...described,
-    ...(runs.within(most.explaining, () => impact(!isOver())) ?? impact(false)),
+    ...(runs.within(most.explaining, () => serviceImpact(inquiry, shrunk, !isOver())) ??
+      serviceImpact(inquiry, shrunk, false)),
     ...(isTriggerOnly ? { noRegression: ONLY_TRIGGER } : regressionFields(inquiry, shrunk, described)),
   };
-  return { ...finding, ...identitiesOf(inquiry, finding, shrunk), ...futureOf(inquiry, minimised) };
+  const identities = runs.counter.during('identify', () => identitiesOf(inquiry, finding, shrunk));
+  return { ...finding, ...identities, ...futureOf(inquiry, minimised) };
 }
 
 /** A failure after shrinking, and the settings with which it was shrunk. */
@@ -260,9 +250,7 @@ function futureOf({ space, runs, property, options }: Inquiry, { trial, result }
   const at = result?.verdicts.find((one) => isCheckNamed(one, property))?.witness?.at;
   const instants = evenlySpacedInstants(at === undefined || at <= 0 ? space.nemesis.topology.end : at, INSTANTS);
   const redrawn = { property, safetyOnly: space.safetyOnly, instants, samples, ...(stop && { stop }) };
-  const future = inevitability(runs.scenario, trial, redrawn);
-  runs.noteRuns(future.runs);
-  return { inevitability: future };
+  return { inevitability: inevitability(runs.scenario, trial, redrawn) };
 }
 
 /** Returns the entries that accept a finding and, as far as the runs suffice, the storm in which it was found. */
@@ -316,30 +304,18 @@ function unshrunk(
   return runs.repeats(trial, shown) ? { trial, ...shown, runs: runs.count, steps: {}, ended: 'budget' } : undefined;
 }
 
-interface ImpactInputs {
-  readonly minimised: Minimised;
-  readonly fullLoad: FullLoadRuns;
-  /** Whether there is time for further runs. */
-  readonly isThorough: boolean;
-}
-
-/** Returns the fields that findings have in a scenario with SLOs. */
-function serviceImpact(
-  { nemesis: { topology }, params }: SearchSpace,
-  generated: Trial,
-  property: string,
-  { minimised, fullLoad, isThorough }: ImpactInputs,
-): Partial<Finding> {
-  const { trial, result } = minimised;
+/** Returns the fields that findings have in a scenario with SLOs. `isThorough` says that there is time for further runs. */
+function serviceImpact({ space, runs, property }: Inquiry, shrunk: Shrunk, isThorough: boolean): Partial<Finding> {
+  const { trial, result } = shrunk.minimised;
   if (result === undefined) return {};
   const verdict = result.verdicts.find((one) => isCheckNamed(one, property));
   if (verdict?.kind === 'slo') {
-    const drawn = remainingOf(generated, minimised);
-    return describeSloFailure({ trial, result, verdict, drawn, topology }, fullLoad, isThorough);
+    const drawn = remainingOf(shrunk.drawn, shrunk.minimised);
+    return describeSloFailure({ trial, result, verdict, drawn, topology: space.nemesis.topology }, runs, isThorough);
   }
   if (!isThorough || !hasSlo(result) || trial.faults.length === 0) return {};
   // Shrinking has reduced the load and perhaps the nodes, which recovery depends on.
-  const whole = { seed: trial.seed, params, faults: trial.faults };
-  const loaded = fullLoad.of(whole, whole.faults).result;
-  return loaded === undefined ? {} : { recovery: recoveryOf(whole, loaded, fullLoad) };
+  const whole = { seed: trial.seed, params: space.params, faults: trial.faults };
+  const loaded = runs.of(whole).result;
+  return loaded === undefined ? {} : { recovery: recoveryOf(whole, loaded, runs) };
 }

@@ -12,33 +12,20 @@ import { affectedNodes, componentCauses, componentOf } from '../trials/signature
 import { singlePointOf } from './single-point.ts';
 import type { FaultSeverity, Finding, Trigger } from './summary.ts';
 import type { TrialRuns } from '../trials/trial-runs.ts';
-import { failuresOf, keyOf, type Attempt, type Trial } from '../trials/trial.ts';
+import { failuresOf, type Attempt, type Trial } from '../trials/trial.ts';
 import { NOT_RECOVERED } from '../trials/violation-kind.ts';
 
-/** Runs trials at the scenario's full load, each at most once. */
-export class FullLoadRuns {
-  private readonly runs: TrialRuns;
-  private readonly known = new Map<string, Attempt>();
-
-  constructor(runs: TrialRuns) {
-    this.runs = runs;
-  }
-
-  of({ seed, params }: Pick<Trial, 'seed' | 'params'>, faults: FaultSchedule): Attempt {
-    const trial = { seed, params, faults };
-    const outcome = this.known.get(keyOf(trial)) ?? this.runs.of(trial);
-    this.known.set(keyOf(trial), outcome);
-    return outcome;
-  }
-}
+/** Runs faults at the scenario's full load. */
+const atFullLoad = (runs: TrialRuns, { seed, params }: Omit<Trial, 'faults'>, faults: FaultSchedule): Attempt =>
+  runs.of({ seed, params, faults });
 
 /** Returns true if the scenario has an SLO besides the default recovery check. */
 export const hasSlo = ({ verdicts }: RunResult): boolean =>
   verdicts.some(({ kind, check }) => kind === 'slo' && check !== GOODPUT_RECOVERS);
 
 /** Returns true if the run ends about as badly without its faults, which therefore are not the cause. */
-function collapsesAnyway(trial: Trial, result: RunResult, runs: FullLoadRuns): boolean {
-  const baseline = runs.of(trial, []).result;
+function collapsesAnyway(trial: Trial, result: RunResult, runs: TrialRuns): boolean {
+  const baseline = atFullLoad(runs, trial, []).result;
   return baseline !== undefined && isOverloaded(baseline) && 2 * finalSuccessRate(result) >= finalSuccessRate(baseline);
 }
 
@@ -46,14 +33,14 @@ function collapsesAnyway(trial: Trial, result: RunResult, runs: FullLoadRuns): b
  * Returns the trial from which to shrink a failure to recover. Shrinking preserves that kind of failure, which needs a
  * fault, so it would blame a harmless fault for a system that collapses under its own load.
  */
-export function withoutBystanders(trial: Trial, property: string, runs: FullLoadRuns): Trial {
-  if (!failuresOf(runs.of(trial, []), false).includes(property)) return trial;
-  const { result } = runs.of(trial, trial.faults);
+export function withoutBystanders(trial: Trial, property: string, runs: TrialRuns): Trial {
+  if (!failuresOf(atFullLoad(runs, trial, []), false).includes(property)) return trial;
+  const { result } = atFullLoad(runs, trial, trial.faults);
   return result !== undefined && collapsesAnyway(trial, result, runs) ? { ...trial, faults: [] } : trial;
 }
 
 /** Returns whether and when the system recovered from the faults of a trial. `result` is its run at full load. */
-export function recoveryOf(trial: Trial, result: RunResult, runs: FullLoadRuns): Aftermath {
+export function recoveryOf(trial: Trial, result: RunResult, runs: TrialRuns): Aftermath {
   const aftermath = aftermathOf(result);
   return aftermath.status === 'not recovered' && collapsesAnyway(trial, result, runs)
     ? { status: 'undecided', reason: 'goodput falls without the faults too' }
@@ -76,7 +63,7 @@ type SloFields = Pick<
 >;
 
 /** Returns the fields that a finding has if its check is an SLO. It looks for a single point of failure only if `probes`. */
-export function describeSloFailure(failure: SloFailure, runs: FullLoadRuns, probes: boolean): SloFields {
+export function describeSloFailure(failure: SloFailure, runs: TrialRuns, probes: boolean): SloFields {
   const { trial, result, verdict, topology } = failure;
   const { faults } = trial;
   const { check: property } = verdict;
@@ -94,7 +81,7 @@ export function describeSloFailure(failure: SloFailure, runs: FullLoadRuns, prob
   const isSlowRecovery = verdict.measured?.metric === 'recovery time' && faults.every(({ stays }) => stays !== true);
   // A node whose failover takes longer than the probe's crash is no single point of failure.
   const params = topology.fastFailover === undefined ? trial.params : { ...trial.params, ...topology.fastFailover };
-  const runWith = (others: FaultSchedule, seed = trial.seed): Attempt => runs.of({ params, seed }, others);
+  const runWith = (others: FaultSchedule, seed = trial.seed): Attempt => runs.of({ params, seed, faults: others });
   const node = probes && !isSlowRecovery ? singlePointOf({ trial, property, topology, runWith }) : undefined;
   return node === undefined
     ? { ...common, recovery, signature: `${property} · ${componentCauses(faults, topology.nodes).join(', ')}` }

@@ -29,6 +29,7 @@ import type { SearchRestrictions } from '../strategies/restrictions.ts';
 import type { SearchStrategy } from '../strategies/strategy.ts';
 import type { RegressionTest } from '../shrinking/regression.ts';
 import type { FaultTarget } from '../trials/fault-places.ts';
+import { addCounts, SCHEDULE_PURPOSES, totalOf, type RunCounts } from '../trials/run-counter.ts';
 import type { Trial } from '../trials/trial.ts';
 
 /** The version of the summary's schema. It is incremented when a field changes its meaning. */
@@ -206,8 +207,12 @@ export interface SearchSummary {
   readonly extraRuns: number;
   /** The part of `extraRuns` that decided or verified the verdicts of schedules. Search files from before release 0.7.0 do not have it. */
   readonly scheduleReruns?: number;
+  /** All simulations and their events, by purpose. They add up to `schedules + extraRuns`. Search files from before release 0.8.0 do not have it. */
+  readonly runsByPurpose?: RunCounts;
   /** Set if the search has ended before its default number of schedules, because it had failed and found nothing new. */
   readonly stoppedEarly?: true;
+  /** The schedules after the last new kind of failure, and their events. Only a failed search that may stop early has it. */
+  readonly sinceNewFailure?: { readonly schedules: number; readonly events: number };
   /**
    * One finding for each violation and trigger. Those of experiments come first, then those from which the system does not recover, then those of
    * checks other than SLOs, in order of schedule index, then SLO failures, mildest first, and last single points of failure.
@@ -241,6 +246,25 @@ export const gapsOf = (coverage: Coverage, reach: FaultReach): SearchSummary['ga
   cells: unexercised(coverage, reach),
   sometimes: neverFired(coverage),
 });
+
+/** Returns the runs of a summary. One from before release 0.8.0 has only their totals. */
+export const runsOf = ({ runsByPurpose, schedules, events, extraRuns, scheduleReruns = 0 }: SearchSummary): RunCounts =>
+  runsByPurpose ?? {
+    schedule: { runs: schedules, events },
+    decide: { runs: scheduleReruns, events: 0 },
+    unrecorded: { runs: extraRuns - scheduleReruns, events: 0 },
+  };
+
+/** Returns the fields of a summary that count these runs. */
+export function runFields(...all: RunCounts[]): Pick<SearchSummary, 'extraRuns' | 'scheduleReruns' | 'runsByPurpose'> {
+  const runsByPurpose = addCounts(all);
+  const further = (counts: RunCounts): number => totalOf(counts).runs - (counts.schedule?.runs ?? 0);
+  return {
+    extraRuns: further(runsByPurpose),
+    scheduleReruns: further(addCounts(all, SCHEDULE_PURPOSES)),
+    runsByPurpose,
+  };
+}
 
 /**
  * Merges the summaries of two disjoint shards of a search.
@@ -276,8 +300,7 @@ export function mergeSummaries(a: SearchSummary, b: SearchSummary): SearchSummar
     broke: a.broke + b.broke,
     virtualTime: a.virtualTime + b.virtualTime,
     events: a.events + b.events,
-    extraRuns: a.extraRuns + b.extraRuns,
-    scheduleReruns: (a.scheduleReruns ?? 0) + (b.scheduleReruns ?? 0),
+    ...runFields(runsOf(a), runsOf(b)),
     findings: groupFindings([...a.findings, ...b.findings]),
     notReproduced: [...a.notReproduced, ...b.notReproduced].sort((x, y) => x - y),
     coverage,

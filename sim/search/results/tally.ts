@@ -1,7 +1,7 @@
 /** Accumulates the outcomes of a search's schedules. */
 import { groupBy } from '../../base/collections.ts';
 import { byName } from '../../base/by-name.ts';
-import { FAULT_FAMILIES } from '../../faults/nemesis/family.ts';
+import { FAULT_FAMILIES, type FaultFamily } from '../../faults/nemesis/family.ts';
 import { resolveLimits } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';
@@ -14,15 +14,16 @@ import { groupOf } from '../trials/fault-places.ts';
 import { restrictionsOf } from '../strategies/restrictions.ts';
 import { SearchSpace } from '../strategies/search.ts';
 import type { SearchStrategy } from '../strategies/strategy.ts';
-import { gapsOf, SEARCH_SCHEMA_VERSION, type SearchSummary } from './summary.ts';
+import { addCounts, SCHEDULE_PURPOSES, type RunCounts } from '../trials/run-counter.ts';
+import { gapsOf, runFields, runsOf, SEARCH_SCHEMA_VERSION, type SearchSummary } from './summary.ts';
 
 export class Tally {
   virtualTime = 0;
   readonly counts = { held: 0, violated: 0, undecided: 0, unjudged: 0, broke: 0 };
-  /** The simulations of schedules beyond one for each. */
-  reruns = 0;
+  events = 0;
+  /** The simulations that gave the schedules their verdicts. */
+  runs: RunCounts = {};
   private sum = new CoverageSum().add(NO_COVERAGE);
-  private events = 0;
   private known: KnownSummary | undefined;
 
   /** `known` has the entries to which outcomes refer. */
@@ -42,17 +43,8 @@ export class Tally {
     this.sum = new CoverageSum().add(coverage);
   }
 
-  add({
-    status,
-    virtualTime,
-    events,
-    coverage,
-    violated,
-    undecided,
-    known = [],
-    matched = [],
-    reruns = 0,
-  }: TriagedOutcome): void {
+  add(outcome: TriagedOutcome): void {
+    const { status, virtualTime, events, coverage, violated, undecided, known = [], matched = [] } = outcome;
     const isAccepted = known.length > 0 && violated.length === 0;
     if (!isAccepted) this.counts[status]++;
     else if (undecided.length > 0) this.counts.undecided++;
@@ -66,14 +58,18 @@ export class Tally {
     }
     this.virtualTime += virtualTime;
     this.events += events;
-    this.reruns += reruns;
+    this.addRuns(outcome.runsByPurpose ?? { schedule: { runs: 1, events } });
     this.sum.add(coverage);
+  }
+
+  addRuns(runs: RunCounts): void {
+    this.runs = addCounts([this.runs, runs]);
   }
 
   /** Continues from the totals of an earlier summary. */
   restore(summary: SearchSummary): void {
     const { held, violated, undecided, unjudged, broke, virtualTime, events, coverage, known } = summary;
-    this.reruns = summary.scheduleReruns ?? 0;
+    this.runs = addCounts([runsOf(summary)], SCHEDULE_PURPOSES);
     this.known &&= addOccurrences(this.known, known);
     Object.assign(this.counts, { held, violated, undecided, unjudged, broke });
     this.virtualTime = virtualTime;
@@ -81,46 +77,44 @@ export class Tally {
     this.coverage = coverage;
   }
 
-  /** Returns the summary so far. `empty` is the result of `emptySummary`. */
-  summary(empty: SearchSummary, findings: Findings): SearchSummary {
+  /** Returns the summary so far. */
+  summary(subject: SearchSubject, findings: Findings): SearchSummary {
     const { coverage } = this;
     return {
-      ...empty,
+      ...subject,
       schedules: this.schedules,
       ...this.counts,
       virtualTime: this.virtualTime,
       events: this.events,
-      extraRuns: this.reruns + findings.runs,
-      scheduleReruns: this.reruns,
+      ...runFields(this.runs, findings.runs),
       findings: findings.found,
       ...(this.known && { known: this.known }),
       notReproduced: findings.notReproduced,
       coverage,
-      gaps: gapsOf(coverage, empty.reach),
+      gaps: gapsOf(coverage, subject.reach),
     };
   }
 }
 
+/** The fields of a summary that are known before the first schedule. */
+export type SearchSubject = Pick<SearchSummary, 'schemaVersion' | 'version' | 'scenario' | 'question' | 'seed'> &
+  Pick<SearchSummary, 'profile' | 'strategy' | 'params' | 'reach' | 'components' | 'componentReach' | 'restrictions'>;
+
 /**
- * Returns the summary of a search before its first schedule.
+ * Describes what a search is about.
  * @throws ConfigError if the seed, a parameter or a limit is invalid.
  */
-export function emptySummary(
+export function subjectOf(
   scenario: Scenario,
   seed: string,
   params: Readonly<Record<string, unknown>> | undefined,
   profiles: readonly NemesisProfile[],
   strategy: SearchStrategy = 'alternate',
-): SearchSummary {
-  const spaces = profiles.map(
-    (profile) => new SearchSpace(scenario, { seed, profile, count: 0, ...(params === undefined ? {} : { params }) }),
-  );
-  const [first] = spaces as [SearchSpace, ...SearchSpace[]];
-  const reaches = spaces.map(reachOf);
-  const reach = byName<FaultReach[string]>();
-  for (const role of Object.keys(reaches[0] ?? {})) {
-    reach[role] = FAULT_FAMILIES.filter((family) => reaches.some((one) => one[role]?.includes(family)));
-  }
+): SearchSubject {
+  const [first] = profiles.map(
+    (profile) => new SearchSpace(scenario, { seed, profile, ...(params && { params }) }),
+  ) as [SearchSpace];
+  const reach = reachOf(first, profiles);
   return {
     schemaVersion: SEARCH_SCHEMA_VERSION,
     version: VERSION,
@@ -130,23 +124,10 @@ export function emptySummary(
     profile: profiles.map(({ name }) => name).join('+'),
     strategy,
     params: first.params,
-    schedules: 0,
-    held: 0,
-    violated: 0,
-    undecided: 0,
-    unjudged: 0,
-    broke: 0,
-    virtualTime: 0,
-    events: 0,
-    extraRuns: 0,
-    findings: [],
-    notReproduced: [],
-    coverage: NO_COVERAGE,
     reach,
     components: componentsByRole(first),
     componentReach: reachByComponent(first, reach),
     restrictions: restrictionsOf(first.nemesis, profiles),
-    gaps: gapsOf(NO_COVERAGE, reach),
   };
 }
 
@@ -168,15 +149,15 @@ function componentsByRole({ nemesis }: SearchSpace): NonNullable<SearchSummary['
   return components;
 }
 
-/** Returns, for each role, the fault families that the profile and the limits allow. */
-function reachOf({ nemesis, options: { profile } }: SearchSpace): FaultReach {
-  const { roles, families } = resolveLimits(nemesis.limits, nemesis.topology, profile.unrestricted);
-  const drawn = FAULT_FAMILIES.filter(
-    (family) => profile.families.includes(family) && (families?.includes(family) ?? true),
-  );
-  const reach = byName<readonly (typeof drawn)[number][]>();
-  for (const { role } of nemesis.topology.nodes) {
-    reach[role] ??= drawn.filter((family) => roles[role]?.includes(family) ?? true);
+/** Returns, for each role, the fault families that the profiles and the limits allow. A spared node is no gap in coverage. */
+function reachOf({ nemesis: { topology, limits } }: SearchSpace, profiles: readonly NemesisProfile[]): FaultReach {
+  const allowed = profiles.map((profile) => ({ profile, ...resolveLimits(limits, topology, profile.unrestricted) }));
+  const reach = byName<FaultReach[string]>();
+  for (const [role, nodes] of groupBy(topology.nodes, (node) => node.role)) {
+    const lists = allowed.map(({ profile, families, roles }) => [profile.families, families, roles[role]]);
+    const isAllowed = (family: FaultFamily): boolean =>
+      lists.some((all) => all.every((list) => list?.includes(family) ?? true));
+    reach[role] = nodes.every(({ id }) => limits.spare?.includes(id)) ? [] : FAULT_FAMILIES.filter(isAllowed);
   }
   return reach;
 }

@@ -1,5 +1,5 @@
 /** Keeps faults that follow their steps to other instants and nodes within what the search could have generated. */
-import { ConfigError } from '../../base/errors.ts';
+import { unlessInvalid } from '../../base/errors.ts';
 import { conditionsOf } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
 import { isTransient } from '../../base/instantaneous-faults.ts';
@@ -48,14 +48,5 @@ export class FaultBounds {
     const resolved = unlessInvalid(() => resolveSteps(this.scenario, optionsOf(trial), trial.faults));
     if (resolved === undefined || resolved.missed.length > 0 || !this.admit(resolved.faults, before)) return undefined;
     return { ...trial, faults: resolved.faults };
-  }
-}
-
-function unlessInvalid<T>(make: () => T): T | undefined {
-  try {
-    return make();
-  } catch (error) {
-    if (error instanceof ConfigError) return undefined;
-    throw error;
   }
 }

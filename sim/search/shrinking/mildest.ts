@@ -3,15 +3,13 @@
  * nodes, then the shortest, then the weakest. The load, the nodes and the network jitter stay as designed, because an
  * SLO is a statement about them.
  */
-import { ms, type Micros } from '../../base/time.ts';
-import type { Fault } from '../../faults/core/fault.ts';
+import type { Micros } from '../../base/time.ts';
 import { isInstantaneous } from '../../base/instantaneous-faults.ts';
-import { roundTimes, weakenFaults } from './minimise-faults.ts';
+import { endingEarlier, roundTimes, SHORTEST, startingLater, weakenFaults, type Shortened } from './minimise-faults.ts';
 import type { ShrinkState } from './shrink-state.ts';
 import { tryOtherSeeds } from './other-seeds.ts';
 import { fewerTargets, slightlyWeakerThan } from './weaken.ts';
 
-const SHORTEST = ms(1);
 /** A fault is short enough if this fraction of its length no longer causes the failure. */
 const PRECISION = 0.9;
 
@@ -27,17 +25,6 @@ export function softenFaults(m: ShrinkState, isFirst: boolean): void {
   }
   weakenFaults(m, slightlyWeakerThan);
 }
-
-/** Returns a fault that lasts `length` instead of `whole`. */
-type Shortened = (fault: Fault, length: Micros, whole: Micros) => Fault;
-
-const endingEarlier: Shortened = (fault, length) => {
-  const { stays: _, ...healing } = fault;
-  return { ...healing, for: length } as Fault;
-};
-
-const startingLater: Shortened = (fault, length, whole) =>
-  ({ ...fault, at: fault.at + whole - length, ...(fault.for === undefined ? {} : { for: length }) }) as Fault;
 
 const twoDigits = (length: number): Micros => Math.max(SHORTEST, Math.round(Number(length.toPrecision(2))));
 

@@ -41,44 +41,38 @@ const TRIES = 5;
 /** Narrows each fault to the time window that matters, by ending it earlier and starting it later. */
 export function shortenFaults(m: ShrinkState): void {
   for (const { id } of adjustable(m)) {
-    endEarlier(m, id);
-    beginLater(m, id);
+    shorten(m, id, endingEarlier);
+    shorten(m, id, startingLater);
   }
 }
 
 /** The minimum length of a fault window. Anything shorter is a matter of event timing and not of faults. */
-const SHORTEST = ms(1);
+export const SHORTEST = ms(1);
 
 const grainFor = (length: Micros): Micros => (length >= s(1) ? ms(10) : length >= ms(20) ? ms(1) : 1);
 
-function endEarlier(m: ShrinkState, id: string): void {
+/** Returns a fault that lasts `length` instead of `whole`. */
+export type Shortened = (fault: Fault, length: Micros, whole: Micros) => Fault;
+
+export const endingEarlier: Shortened = (fault, length) => {
+  const { stays: _, ...healing } = fault;
+  return { ...healing, for: length } as Fault;
+};
+
+export const startingLater: Shortened = (fault, length, whole) =>
+  ({ ...fault, at: fault.at + whole - length, ...(fault.for === undefined ? {} : { for: length }) }) as Fault;
+
+function shorten(m: ShrinkState, id: string, shortened: Shortened): void {
   const fault = m.fault(id);
   if (fault === undefined || isInstantaneous(fault.kind)) return;
-  const length = fault.for ?? m.end - fault.at;
-  if (length <= SHORTEST) return;
-  const grain = grainFor(length);
-  const { stays: _, ...rest } = fault;
-  const lasting = (n: Micros): Fault => ({ ...rest, for: n }) as Fault;
-  smallestAccepted(shortest(length), length, (n) => m.acceptInstead('time', lasting(n)), { tries: TRIES, grain });
+  const whole = fault.for ?? m.end - fault.at;
+  if (whole <= SHORTEST) return;
+  // A small move of its start would only blur which step the fault follows.
+  const least = shortened === startingLater && m.isTight(fault) ? ms(20) : 0;
+  const accept = (length: Micros): boolean =>
+    whole - length >= least && m.acceptInstead('time', shortened(fault, length, whole));
+  smallestAccepted(Math.max(SHORTEST, Math.floor(whole / 64)), whole, accept, { tries: TRIES, grain: grainFor(whole) });
 }
-
-function beginLater(m: ShrinkState, id: string): void {
-  const fault = m.fault(id);
-  if (fault === undefined) return;
-  const maxDuration = isInstantaneous(fault.kind) ? 0 : (fault.for ?? m.end - fault.at);
-  if (maxDuration <= SHORTEST) return;
-  const later = (left: Micros): Fault => {
-    const at = fault.at + maxDuration - left;
-    return (fault.for === undefined ? { ...fault, at } : { ...fault, at, for: left }) as Fault;
-  };
-  const grain = grainFor(maxDuration);
-  // A small move would only blur which step the fault follows.
-  const least = m.isTight(fault) ? ms(20) : 0;
-  const accept = (left: Micros): boolean => maxDuration - left >= least && m.acceptInstead('time', later(left));
-  smallestAccepted(shortest(maxDuration), maxDuration, accept, { tries: TRIES, grain });
-}
-
-const shortest = (length: Micros): Micros => Math.max(SHORTEST, Math.floor(length / 64));
 
 /**
  * Rounds fault times for readability, to 1 s, 100 ms, 10 ms or 1 ms, as long as the failure remains. A start right after

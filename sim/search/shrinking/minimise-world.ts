@@ -1,5 +1,5 @@
 /** Shrinking steps that remove client operations, nodes and network jitter. */
-import { ConfigError } from '../../base/errors.ts';
+import { unlessInvalid } from '../../base/errors.ts';
 import { conditionsOf } from '../../base/run-seed.ts';
 import { ms } from '../../base/time.ts';
 import { parseFault, type Fault } from '../../faults/core/fault.ts';
@@ -8,7 +8,6 @@ import { checkTargets, knownTargets, type KnownTargets } from '../../faults/core
 import { resolveLimits } from '../../faults/nemesis/limits.ts';
 import { readParams } from '../../run/params.ts';
 import type { RunResult } from '../../run/result.ts';
-import type { Scenario } from '../../run/scenario.ts';
 import { nemesisOf, topologyOf } from '../../run/topology-of.ts';
 import { smallestAccepted } from './bisect.ts';
 import { ddmin } from './ddmin.ts';
@@ -67,26 +66,24 @@ const nodeOf = (client: string): string => client.split('/')[0] as string;
 
 /** Lowers the parameters that set the number of nodes. Removed nodes are also removed from the faults' targets. */
 export function removeNodes(m: ShrinkState): void {
-  for (const name of sizesOf(m.scenario, m.trial.params)) {
+  const hasFewer = (trial: Trial | undefined): trial is Trial =>
+    trial !== undefined && topologyOf(m.scenario, trial.params).nodes.length < m.topology.nodes.length;
+  for (const [name, { kind }] of Object.entries(m.scenario.params)) {
     const size = m.trial.params[name] as number;
-    smallestAccepted(Math.min(1, size), size, (n) => acceptSize(m, name, n), { tries: TRIES });
+    if (kind !== 'count' || !hasFewer(resized(m, name, size - 1))) continue;
+    const accept = (trial: Trial | undefined): boolean => trial !== undefined && m.accept('nodes', trial);
+    smallestAccepted(Math.min(1, size), size, (n) => accept(resized(m, name, n)), { tries: TRIES });
   }
 }
 
-function acceptSize(m: ShrinkState, name: string, size: number): boolean {
-  try {
-    const params = readParams(m.scenario.params, { ...m.trial.params, [name]: size });
-    const known = knownTargets(topologyOf(m.scenario, params).nodes);
-    const smaller: Trial = { ...m.trial, params, faults: pruned(m.trial.faults, known) };
-    return m.accept(
-      'nodes',
-      smaller.limited === undefined ? smaller : { ...smaller, limited: limitsOf(smaller.limited, known) },
-    );
-  } catch (error) {
-    // The value is out of bounds, or the scenario cannot be built with it.
-    if (error instanceof ConfigError) return false;
-    throw error;
-  }
+/** Returns undefined if the scenario cannot be built with this size. */
+function resized({ scenario, trial }: ShrinkState, name: string, size: number): Trial | undefined {
+  return unlessInvalid(() => {
+    const params = readParams(scenario.params, { ...trial.params, [name]: size });
+    const known = knownTargets(topologyOf(scenario, params).nodes);
+    const limited = trial.limited && limitsOf(trial.limited, known);
+    return { ...trial, params, faults: pruned(trial.faults, known), ...(limited && { limited }) };
+  });
 }
 
 function limitsOf(
@@ -100,33 +97,14 @@ function limitsOf(
   };
 }
 
-/** Returns the names of the count parameters that reduce the number of nodes when decremented. */
-function sizesOf(scenario: Scenario, params: Trial['params']): string[] {
-  const all = topologyOf(scenario, params).nodes.length;
-  return Object.entries(scenario.params).flatMap(([name, { kind }]) => {
-    if (kind !== 'count') return [];
-    try {
-      const fewer = readParams(scenario.params, { ...params, [name]: (params[name] as number) - 1 });
-      return topologyOf(scenario, fewer).nodes.length < all ? [name] : [];
-    } catch (error) {
-      if (error instanceof ConfigError) return [];
-      throw error;
-    }
-  });
-}
-
 /** Adapts a schedule to a smaller world: drops the names of missing nodes, and faults that have no target left. */
 export function pruned(faults: FaultSchedule, known: KnownTargets): FaultSchedule {
-  return faults.flatMap((fault) => {
-    try {
-      const left = parseFault(prunedFault(fault, new Set(known.nodes)), fault.id);
-      checkTargets(left, fault.id, known);
-      return [left];
-    } catch (error) {
-      if (error instanceof ConfigError) return [];
-      throw error;
-    }
-  });
+  const checked = (fault: Fault): Fault => {
+    const left = parseFault(prunedFault(fault, new Set(known.nodes)), fault.id);
+    checkTargets(left, fault.id, known);
+    return left;
+  };
+  return faults.flatMap((fault) => unlessInvalid(() => checked(fault)) ?? []);
 }
 
 function prunedFault(fault: Fault, nodes: ReadonlySet<string>): Record<string, unknown> {

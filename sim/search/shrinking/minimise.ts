@@ -151,6 +151,8 @@ export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): M
   }
   // The caller already has this trial, and is waiting to exit.
   if (options.progress !== undefined && options.stop?.() === true) return { ...best, runs: runs.count };
+  // Only an example is shown in full, and it is verified when it is shrunk further.
+  if (isTriggerOnly && !hasPrograms(m.topology)) return { ...best, runs: runs.count, ended: oracle.ended ?? 'done' };
   const verified = [...new Set([best, first])].find((one) => runs.repeats(one.trial, one));
   return verified && { ...verified, runs: runs.count, ended: oracle.ended ?? 'done' };
 }

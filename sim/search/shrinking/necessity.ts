@@ -24,6 +24,8 @@ export interface NecessityRow {
   readonly without: 'passes' | 'still fails' | 'other failure' | 'undecided' | 'not tested';
   /** If the run still fails without each of several faults, its outcome without all of them. */
   readonly withoutAll?: NecessityRow['without'];
+  /** Set if the `other failure` violates the same check, which therefore does not need this fault. */
+  readonly hasSameCheck?: true;
   /** For an `other failure` in a search with known findings, whether they explain all failures of that run. */
   readonly isKnown?: boolean;
   /** The step that the fault must follow, if the failure needs it: `right after it sent “vote”, while it had unsynced writes`. */
@@ -90,16 +92,20 @@ export function necessityOf(
   // Keep the time from which liveness is required. Otherwise a harmless fault looks necessary only because it heals
   // last.
   const evaluation = ignoresHealing ? {} : livenessStart(runs.scenario, trial);
-  const answerTo = (without: Trial): NecessityRow['without'] =>
-    WITHOUT[answerOf(runs.confirmed({ ...without, ...evaluation }), property, safetyOnly, way)];
+  const answerTo = (rest: Trial): Pick<NecessityRow, 'without' | 'hasSameCheck'> => {
+    const outcome = runs.confirmed({ ...rest, ...evaluation });
+    const answer = answerOf(outcome, property, safetyOnly, way);
+    const hasSameCheck = answer === 'other' && answerOf(outcome, property, safetyOnly) === 'same';
+    return { without: WITHOUT[answer], ...(hasSameCheck && { hasSameCheck }) };
+  };
   const { limited, ...unlimited } = trial;
   const rows = trial.faults.map((fault) => {
     const faults = withoutFault(trial.faults, fault.id);
-    const left = stop() ? 'not tested' : answerTo({ ...trial, faults });
-    const without = left === 'undecided' && limited !== undefined ? answerTo({ ...unlimited, faults }) : left;
-    return { id: fault.id, text: faultText(fault), fault: faultJson(fault), without };
+    const left = stop() ? { without: 'not tested' as const } : answerTo({ ...trial, faults });
+    const answer = left.without === 'undecided' && limited !== undefined ? answerTo({ ...unlimited, faults }) : left;
+    return { id: fault.id, text: faultText(fault), fault: faultJson(fault), ...answer };
   });
   if (rows.length < 2 || rows.some(({ without }) => without !== 'still fails') || stop()) return rows;
-  const withoutAll = answerTo({ ...trial, faults: [] });
+  const withoutAll = answerTo({ ...trial, faults: [] }).without;
   return rows.map((row) => ({ ...row, withoutAll }));
 }

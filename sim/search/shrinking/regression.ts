@@ -97,7 +97,7 @@ export class RegressionTests {
         faults,
       };
       const isTimed = !faults.some(isStatedByStep);
-      if (!isTimed) this.runs.noteRuns(1);
+      if (!isTimed) this.runs.checkLimit();
       const resolved = isTimed ? trial : bounds.resolve(trial, shrunk.faults);
       if (resolved !== undefined && this.fails(resolved)) return test;
     }

@@ -35,7 +35,7 @@ export class Timing {
     this.trial = trial;
     this.evaluation = evaluation;
     if (trial.faults.length === 0) return;
-    runs.noteRuns(1);
+    runs.checkLimit();
     const anchors = (this.anchors = new Anchors(runs.scenario, trial));
     for (const fault of trial.faults) {
       const anchor = anchors.start(fault);

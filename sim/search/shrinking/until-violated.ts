@@ -2,6 +2,7 @@
 import type { Check } from '../../check/core/check.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { withOwnBaseline } from '../../run/shared-baseline.ts';
+import { withWorld } from '../../run/with-world.ts';
 import type { World } from '../../world/world.ts';
 
 /** Returns the scenario in which a violation of the check with this title ends the run. */
@@ -22,11 +23,7 @@ export function untilViolated(scenario: Scenario, property: string): Scenario {
     },
   });
   return {
-    ...withOwnBaseline(scenario),
-    build(context) {
-      world = context.world as World;
-      return scenario.build(context);
-    },
+    ...withWorld(withOwnBaseline(scenario), (built) => (world = built)),
     checks: (built) => scenario.checks(built).map((check) => (check.name === property ? ending(check) : check)),
   };
 }

@@ -31,8 +31,6 @@ const frame = ({ id, at, for: length, stays }: Fault) => ({
 export function otherKinds(fault: Fault, nodes: readonly string[]): Fault[] {
   const common = frame(fault);
   switch (fault.kind) {
-    case 'destroy':
-      return [{ ...common, kind: 'crash', node: fault.node }];
     case 'region-outage':
     case 'zone-outage':
       return fault.mode === 'crash' ? [{ ...fault, mode: 'isolate' }] : [];
@@ -41,6 +39,7 @@ export function otherKinds(fault: Fault, nodes: readonly string[]): Fault[] {
       return fault.mode === 'crash' ? [{ ...fault, mode: 'pause' }] : [];
     case 'stall':
       return [{ ...common, kind: 'pause', node: fault.node }];
+    case 'destroy':
     case 'wipe':
     case 'crash-loop':
       return [{ ...common, kind: 'crash', node: fault.node }];
@@ -78,8 +77,6 @@ export function otherKinds(fault: Fault, nodes: readonly string[]): Fault[] {
     }
     case 'split-writes':
       return fault.reset === true ? [{ ...common, kind: fault.kind, from: fault.from, to: fault.to }] : [];
-    case 'jitter':
-      return [];
     case 'clock-freeze':
       return fault.clock === 'both'
         ? [
@@ -131,7 +128,6 @@ export function fewerTargets(fault: Fault, nodes: readonly string[]): Fault[] {
     case 'noisy-neighbour':
     case 'breakdowns':
     case 'rolling-restart':
-      return fewerOf(fault.nodes).map((names) => ({ ...fault, nodes: names }));
     case 'correlated':
       return fewerOf(fault.nodes).map((names) => ({ ...fault, nodes: names }));
     case 'clog': {
@@ -178,12 +174,8 @@ function fewerEnds<F extends WithEnds>(fault: F, nodes: readonly string[]): F[] 
 /** The scale factors to try: a large step, then a small one. */
 const STEPS = [0.125, 0.5] as const;
 
-function smallerNumbers(fault: Fault, steps: readonly number[]): Fault[] {
-  return steps.flatMap((by) => {
-    const next = smaller(fault, by);
-    return next === undefined ? [] : [next];
-  });
-}
+const smallerNumbers = (fault: Fault, steps: readonly number[]): Fault[] =>
+  steps.flatMap((by) => smaller(fault, by) ?? []);
 
 /** Scales the severity of a fault by `by`. Returns undefined if it has no parameter that can be reduced. */
 function smaller(fault: Fault, by: number): Fault | undefined {

@@ -4,8 +4,8 @@ import { movesOf, type Move } from '../../faults/nemesis/moves.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { drillTurns } from './drills.ts';
-import type { PilotProgress } from './sources.ts';
-import { SearchSpace, type SearchOptions, type SearchOutcome } from './search.ts';
+import type { SearchOutcome } from '../coverage/outcome.ts';
+import { SearchSpace, type SearchOptions } from './search.ts';
 import type { Turn } from './strategy.ts';
 import { combinedProfile } from './systematic.ts';
 
@@ -39,8 +39,8 @@ export class MixedSearch {
     return spaceOf(turns[k % turns.length] as NemesisProfile);
   }
 
-  outcome(index: number, progress?: PilotProgress): SearchOutcome {
-    return this.spaceAt(index).outcome(index, progress);
+  outcome(index: number): SearchOutcome {
+    return this.spaceAt(index).outcome(index);
   }
 }
 

@@ -7,14 +7,13 @@
  */
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { CheckError, ConfigError } from '../../base/errors.ts';
+import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { oneOf } from '../../base/one-of.ts';
 import { withExtension, type Extension } from '../../base/run-seed.ts';
-import type { Micros } from '../../base/time.ts';
 import { isObjective } from '../../check/core/applicability.ts';
 import type { Check } from '../../check/core/check.ts';
-import { parseSchedule, schedule, scheduleJson } from '../../faults/core/schedule.ts';
+import { parseSchedule, schedule } from '../../faults/core/schedule.ts';
 import { resolveLimits, usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import {
@@ -26,17 +25,15 @@ import {
   type Requirements,
 } from '../../run/fault-window.ts';
 import { readParams } from '../../run/params.ts';
-import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
+import { evaluatedPilotRun, type PilotVerdicts } from '../../run/pilot-verdicts.ts';
 import { pilotRun, type Pilot } from '../../run/pilot.ts';
 import type { Repro } from '../../run/repro.ts';
 import type { Scenario } from '../../run/scenario.ts';
+import { withSharedBaseline } from '../../run/shared-baseline.ts';
+import { withWorld } from '../../run/with-world.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
-import type { World } from '../../world/world.ts';
-import { coverageOf, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
-import { InputWatch } from '../coverage/input-watch.ts';
-import { withOwnFaults } from '../coverage/own-faults.ts';
-import { verdictCoverage, type Searched } from '../coverage/verdict-coverage.ts';
-import { workWarningsOf } from '../coverage/work-warnings.ts';
+import { OWN_RUN_INDEX, withOwnFaults } from '../coverage/own-faults.ts';
+import { outcomeFrom, type SearchOutcome } from '../coverage/outcome.ts';
 import { surveyBroadcasts, type FanOuts } from './broadcasts.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
 import type { StormPlan } from './storm.ts';
@@ -54,17 +51,8 @@ import {
   type Turn,
 } from './strategy.ts';
 import { SystematicPlan } from './systematic.ts';
-import {
-  attempt,
-  checkLastingState,
-  failuresOf,
-  undecidedIn,
-  unevaluatedIn,
-  type Attempt,
-  type Trial,
-} from '../trials/trial.ts';
-import { reasonsOf } from '../coverage/undecided-reasons.ts';
-import { violationKind } from '../trials/violation-kind.ts';
+import { RunCounter } from '../trials/run-counter.ts';
+import { attempt, checkLastingState, failuresOf, type Attempt, type Trial } from '../trials/trial.ts';
 
 /** The options of a fault search. */
 export interface SearchOptions {
@@ -118,66 +106,36 @@ export const SEARCH_OPTIONS: OptionFields<SearchOptions> = {
   freeze: true,
 };
 
-/** The outcome of one schedule, as plain data. */
-export interface SearchOutcome {
-  readonly index: number;
-  readonly seed: string;
-  /** The fault schedule, in the format that `parseSchedule` reads. */
-  readonly schedule: readonly Readonly<Record<string, unknown>>[];
-  /**
-   * `unjudged` means that a check had nothing to evaluate and all others held. `broke` means that the run ended with an
-   * error.
-   */
-  readonly status: 'held' | 'violated' | 'undecided' | 'unjudged' | 'broke';
-  /** The names of the violated checks, among those that the search evaluates. */
-  readonly violated: readonly string[];
-  /** The kind of violation for each of them, or '' if the check has no distinct kinds. */
-  readonly ways: readonly string[];
-  /** The names of the checks that were inconclusive. `unjudged` lists those that had nothing to evaluate. */
-  readonly undecided: readonly string[];
-  readonly unjudged: readonly string[];
-  /** The message of the error that ended the run. */
-  readonly error?: string;
-  readonly virtualTime: Micros;
-  readonly events: number;
-  /** The ids of the faults that had no effect. */
-  readonly ineffective: readonly string[];
-  /** The run's digest, or '' if it ended with an error. */
-  readonly digest: string;
-  readonly operations: { readonly begun: number; readonly ok: number };
-  readonly coverage: Coverage;
-}
-
 export type StormOrigin = NonNullable<NonNullable<Repro['finding']>['storm']>;
 
 /** One in this many schedules takes no shortcut. It is a prime, so that the sample covers all profiles that take turns. */
 const SAMPLE_PERIOD = 53;
 
-interface Evaluating {
+export interface Evaluating {
   readonly progress?: PilotProgress | undefined;
   /** Called if `progress` receives no faults until the pilot run has ended. */
   readonly withhold?: () => void;
-  /** If false, only the outcomes of the sample have a digest. */
+  /** If false, only the outcomes of the sample have a digest, and only the first schedule is tested for a steady state. */
   readonly needsDigest: boolean;
   /** Called if a pilot run and its rerun differ. `isRepeated` says that two plain runs differ too. The outcome is the rerun's. */
   readonly diverged?: (isRepeated: boolean) => void;
-  /** Reruns a failed pilot run with a digest, so that the caller can keep the result for its investigation. */
-  readonly confirm?: (trial: Trial) => Attempt;
-  /** Receives a failed run of programs. It is too expensive to repeat here, and its investigation confirms it. */
+  /** Receives a failed run, so that its analysis need not repeat it. */
   readonly keep?: (trial: Trial, failed: Attempt) => void;
+  readonly counter?: RunCounter;
+}
+
+/** What the steps of running a schedule share. */
+interface Evaluation extends Evaluating {
+  readonly index: number;
+  readonly scenario: Scenario;
+  readonly counter: RunCounter;
 }
 
 /** Only a plain run looks for the source lines of warnings. */
 const comparable = (outcome: SearchOutcome): string =>
   canonicalJson({ ...outcome, coverage: { ...outcome.coverage, actorWarnings: [] } });
 
-const screening = (scenario: Scenario): Scenario => ({
-  ...scenario,
-  build(context) {
-    (context.world as World).isScreening = true;
-    return scenario.build(context);
-  },
-});
+const screening = (scenario: Scenario): Scenario => withWorld(scenario, (world) => (world.isScreening = true));
 
 /** An incomplete list of messages would not repeat its run, and reporting each message would cost more than the run. */
 const progressOf = ({ hasOpenLists }: Pilot, progress: PilotProgress | undefined): PilotProgress | undefined =>
@@ -191,7 +149,8 @@ function subjectOf({ topology }: NemesisOf, requirements: Requirements): Subject
 
 /** Generates the trials of a search. */
 export class SearchSpace {
-  readonly #inputWatch = new InputWatch();
+  /** A check is constant only if it is so in every schedule. Those after the first that has none need not watch its inputs. */
+  #lastWatched = Infinity;
   readonly scenario: Scenario;
   readonly options: SearchOptions;
   readonly nemesis: NemesisOf;
@@ -307,6 +266,10 @@ export class SearchSpace {
    * @throws ConfigError if the index is not below `size`.
    */
   trial(index: number, progress?: PilotProgress): Trial {
+    return this.generate(index, this.scenario, progress);
+  }
+
+  private generate(index: number, scenario: Scenario, progress: PilotProgress | undefined): Trial {
     const run = this.inputsAt(index);
     this.#checkLastingState();
     if (this.plan !== undefined) {
@@ -316,7 +279,7 @@ export class SearchSpace {
       return { ...run, faults };
     }
     const { pilot, complete } = this.pilotingAt(index);
-    const chosen = pilot ? pilotRun(this.scenario, run, pilot, progressOf(pilot, progress)) : [];
+    const chosen = pilot ? pilotRun(scenario, run, pilot, progressOf(pilot, progress)) : [];
     return { ...run, faults: complete(schedule(chosen)) };
   }
 
@@ -326,14 +289,18 @@ export class SearchSpace {
   }
 
   /**
-   * Like `outcome`. The verdicts of a reactive schedule come from its pilot run, unless it fails or is in the sample.
+   * Like `outcome`, with more control over the runs.
    * @internal
    */
   evaluate(index: number, evaluating: Evaluating): SearchOutcome {
     this.#checkLastingState();
-    const outcome = this.runSchedule(index, evaluating);
-    if (this.subject !== 'programs') this.#inputWatch.note(index, outcome.coverage);
-    return withOwnFaults(outcome, screening(this.scenario), this.params);
+    const { counter = new RunCounter('decide') } = evaluating;
+    const scenario = counter.watch(this.scenarioFor(index, evaluating));
+    const outcome = this.runSchedule({ ...evaluating, index, scenario, counter });
+    if (this.subject !== 'programs' && !outcome.coverage.vacuity?.constantChecks.length)
+      this.#lastWatched = Math.min(this.#lastWatched, index);
+    counter.move('decide', 'schedule', { runs: 1, events: outcome.events });
+    return withOwnFaults(outcome, counter.watch(screening(this.scenario)), this.params);
   }
 
   #checkLastingState(): void {
@@ -341,42 +308,65 @@ export class SearchSpace {
     if (nemesis.hasAsyncNodes === true) checkLastingState(scenario, { seed: scenario.seed, params });
   }
 
-  private runSchedule(index: number, evaluating: Evaluating): SearchOutcome {
-    const { progress, needsDigest, diverged, confirm, keep } = evaluating;
+  private isSampled(index: number): boolean {
     const { source, k } = this.turnAt(index);
     // The first random and reactive schedules are an early sample already.
-    const isSampled = (source === 'storm' ? k + 1 : k) % SAMPLE_PERIOD === 0;
-    const isKept = keep !== undefined && hasPrograms(this.nemesis.topology);
-    const hasDigest = needsDigest || isSampled || isKept;
-    const scenario = this.#inputWatch.scenarioAt(index, hasDigest ? this.scenario : screening(this.scenario));
-    const run = this.inputsAt(index);
-    const { pilot, complete } = this.pilotingAt(index);
-    if (pilot?.hasOpenLists === true) evaluating.withhold?.();
-    const piloted = pilot && evaluatedPilotRun(scenario, run, pilot, complete, progressOf(pilot, progress));
-    const trial = piloted === undefined ? this.trial(index, progress) : { ...run, faults: piloted.faults };
-    progress?.(trial.faults);
-    const outcomeOf = (one: Attempt): SearchOutcome => this.outcomeOf(index, trial, one);
-    const first = piloted?.result && outcomeOf(piloted);
-    if (piloted?.result && first !== undefined && first.status !== 'violated' && !isSampled)
-      return this.concluded(first, scenario, { trial, outcome: piloted });
-    const rerun = (first?.status === 'violated' && (isKept ? piloted : confirm?.(trial))) || attempt(scenario, trial);
-    const second = outcomeOf(rerun);
-    if (isKept && second.violated.length > 0) keep(trial, rerun);
-    const outcome = first === undefined || hasDigest ? second : { ...second, digest: first.digest };
-    if (first !== undefined && diverged !== undefined && comparable(first) !== comparable(outcome)) {
-      const plain = (): string => comparable(outcomeOf(attempt(this.scenario, trial)));
-      const reference = plain();
-      diverged(plain() !== reference);
-    }
-    const final = this.concluded(outcome, scenario, { trial, outcome: rerun });
-    return this.plan?.complete(final) ?? final;
+    return (source === 'storm' ? k + 1 : k) % SAMPLE_PERIOD === 0;
   }
 
-  /** Applies the further runs that decide a schedule to its outcome. The digest stays that of the first run. */
-  private concluded(first: SearchOutcome, scenario: Scenario, run: Decided): SearchOutcome {
-    const judged = withoutExtensionEffects(scenario, run.trial, run.outcome);
-    const { trial, outcome } = this.decided({ ...run, outcome: judged }, scenario);
-    return outcome === run.outcome ? first : { ...this.outcomeOf(first.index, trial, outcome), digest: first.digest };
+  /** Returns the scenario with the shortcuts that this schedule may take. */
+  private scenarioFor(index: number, { needsDigest, keep }: Evaluating): Scenario {
+    const runsPrograms = hasPrograms(this.nemesis.topology);
+    // The analysis of programs confirms a kept run by its digest.
+    const hasDigest = needsDigest || this.isSampled(index) || (runsPrograms && keep !== undefined);
+    const skipsReruns = !runsPrograms && !needsDigest && index > 0 && this.scenario.steadyState !== undefined;
+    const scenario = withWorld(this.scenario, (world) => {
+      if (!hasDigest) world.isScreening = true;
+      if (skipsReruns) world.skippedReruns = { wasNeeded: false };
+      // One schedule decides about a further run, so it always watches.
+      if (index > this.#lastWatched && index !== OWN_RUN_INDEX) world.guards.watchesInputs = false;
+    });
+    return runsPrograms ? scenario : withSharedBaseline(scenario);
+  }
+
+  private runSchedule(evaluation: Evaluation): SearchOutcome {
+    const { index, scenario, keep } = evaluation;
+    const run = this.firstRun(evaluation);
+    if (failuresOf(run.outcome, this.safetyOnly).length > 0) keep?.(run.trial, run.outcome);
+    const withinDuration = withoutExtensionEffects(scenario, run.trial, run.outcome);
+    const decided = this.decided({ ...run, outcome: withinDuration }, scenario);
+    const outcome = {
+      ...this.outcomeOf(index, decided.trial, decided.outcome),
+      digest: run.outcome.result?.digest ?? '',
+    };
+    return this.plan?.complete(outcome) ?? outcome;
+  }
+
+  /** Chooses the faults and runs them. A pilot run does both at once if it can. */
+  private firstRun(evaluation: Evaluation): Decided {
+    const { index, scenario, counter, progress, withhold } = evaluation;
+    const inputs = this.inputsAt(index);
+    const { pilot, complete } = this.pilotingAt(index);
+    if (pilot?.hasOpenLists === true) withhold?.();
+    const { faults, result } = counter.during('pilot', (): PilotVerdicts => {
+      const piloted = pilot && evaluatedPilotRun(scenario, inputs, pilot, complete, progressOf(pilot, progress));
+      return piloted ?? this.generate(index, scenario, progress);
+    });
+    const trial = { ...inputs, faults };
+    progress?.(faults);
+    if (result === undefined) return { trial, outcome: attempt(scenario, trial) };
+    counter.move('pilot', 'decide');
+    const piloted = { trial, outcome: { result } };
+    return this.isSampled(index) ? counter.during('sample', () => this.repeated(piloted, evaluation)) : piloted;
+  }
+
+  /** Repeats a pilot run as a plain one, and reports any difference. */
+  private repeated({ trial, outcome }: Decided, { index, scenario, diverged }: Evaluation): Decided {
+    const rerun = attempt(scenario, trial);
+    const textOf = (one: Attempt): string => comparable(this.outcomeOf(index, trial, one));
+    if (diverged !== undefined && textOf(outcome) !== textOf(rerun))
+      diverged(textOf(attempt(scenario, trial)) !== textOf(attempt(scenario, trial)));
+    return { trial, outcome: rerun };
   }
 
   /**
@@ -443,55 +433,4 @@ export function* searchSchedules(
   const space = new SearchSpace(scenario, options);
   for (let done = 0; done < count && !stop() && from + done * step < space.size; done++)
     yield space.outcome(from + done * step);
-}
-
-/** Converts the attempt of a trial into a search outcome. With `space`, its coverage counts the verdicts too. */
-export function outcomeFrom(
-  index: number,
-  trial: Trial,
-  outcome: Attempt,
-  safetyOnly: boolean,
-  space?: Searched,
-): SearchOutcome {
-  const { result, error, thrown } = outcome;
-  if (thrown instanceof CheckError) throw thrown;
-  const violated = failuresOf(outcome, safetyOnly);
-  const unjudged = unevaluatedIn(outcome, safetyOnly);
-  const undecided = undecidedIn(outcome, safetyOnly).filter((name) => !unjudged.includes(name));
-  const operations = result?.operations ?? [];
-  const open = [...undecided, ...unjudged];
-  const reasons = reasonsOf(result?.verdicts.filter(({ check }) => open.includes(check)) ?? []);
-  const coverage = result === undefined ? { ...NO_COVERAGE, schedules: 1 } : coverageOf(result, unjudged, trial.faults);
-  const workWarnings = result === undefined ? [] : workWarningsOf(result, index);
-  const routeWarnings = result?.routeWarnings?.map((one) => ({ ...one, index, seed: result.seed }));
-  return {
-    index,
-    seed: trial.seed,
-    schedule: scheduleJson(trial.faults),
-    status: result === undefined ? 'broke' : statusOf({ violated, undecided, unjudged }),
-    violated,
-    ways: violated.map((property) => (result === undefined ? '' : violationKind(result, property))),
-    undecided,
-    unjudged,
-    ...(error === undefined ? {} : { error }),
-    virtualTime: result?.engine.reached ?? 0,
-    events: result?.engine.events ?? 0,
-    ineffective: result?.faults.flatMap(({ id, effects }) => (effects === 0 ? [id] : [])) ?? [],
-    digest: result?.digest ?? '',
-    operations: { begun: operations.length, ok: operations.filter(({ outcome: how }) => how === 'ok').length },
-    coverage: {
-      ...coverage,
-      ...(space && verdictCoverage(trial, outcome, space, safetyOnly)),
-      ...(reasons.length > 0 && { reasons }),
-      ...(routeWarnings && { routeWarnings }),
-      ...(workWarnings.length > 0 && { workWarnings }),
-    },
-  };
-}
-
-function statusOf(names: Pick<SearchOutcome, 'violated' | 'undecided' | 'unjudged'>): SearchOutcome['status'] {
-  const { violated, undecided, unjudged } = names;
-  if (violated.length > 0) return 'violated';
-  if (undecided.length > 0) return 'undecided';
-  return unjudged.length > 0 ? 'unjudged' : 'held';
 }

@@ -3,6 +3,7 @@ import { conditionsOf } from '../../base/run-seed.ts';
 import { notEvaluated } from '../../check/core/not-evaluated.ts';
 import type { Verdict } from '../../check/core/verdict.ts';
 import type { Scenario } from '../../run/scenario.ts';
+import { baselineOf } from './trial-runs.ts';
 import { attempt, failuresOf, type Attempt, type Trial } from './trial.ts';
 
 const REASON =
@@ -15,7 +16,8 @@ export function withoutExtensionEffects(scenario: Scenario, trial: Trial, outcom
   if (result === undefined || by === 0) return outcome;
   const isLate = ({ kind, status, witness }: Verdict): boolean =>
     status === 'violated' && kind !== 'sometimes' && (witness?.at ?? Infinity) > result.engine.reached - by;
-  const faultless = (seed: string): Attempt => attempt(scenario, { ...trial, seed, faults: [] });
+  const faultless = (seed: string): Attempt =>
+    baselineOf(scenario, { ...trial, seed, faults: [] }) ?? attempt(scenario, { ...trial, seed, faults: [] });
   const extended = result.verdicts.some(isLate) ? failuresOf(faultless(trial.seed), false) : [];
   if (extended.length === 0) return outcome;
   const held =

@@ -1,7 +1,7 @@
 /**
  * The shrinker's test oracle: it reports the same failure, no failure or a different failure, and caches its results.
  */
-import { ConfigError } from '../../base/errors.ts';
+import { unlessInvalid } from '../../base/errors.ts';
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { attempt, ENDS_WITHOUT_ERROR, failuresOf, keyOf, undecidedIn, type Attempt, type Trial } from './trial.ts';
@@ -83,7 +83,8 @@ export class Oracle {
     const known = this.known.get(key);
     if (known !== undefined) return known;
     if (!this.admit()) return undefined;
-    const answer = this.answer(trial);
+    const outcome = unlessInvalid(() => this.shortenedRun(trial) ?? this.trials.of(trial));
+    const answer = outcome ? answerOf(outcome, this.property, this.safetyOnly, this.way) : 'impossible';
     this.known.set(key, answer);
     return answer;
   }
@@ -91,7 +92,7 @@ export class Oracle {
   /** Counts one pilot run. Returns false if the budget is used up or `stop` returned true. */
   spend(): boolean {
     const isAdmitted = this.admit();
-    if (isAdmitted) this.trials.noteRuns(1);
+    if (isAdmitted) this.trials.checkLimit();
     return isAdmitted;
   }
 
@@ -115,21 +116,11 @@ export class Oracle {
 
   private shortenedRun(trial: Trial): Attempt | undefined {
     if (this.shortened === undefined) return undefined;
-    this.trials.noteRuns(1);
+    this.trials.checkLimit();
     const outcome = attempt(this.shortened, trial);
     if (outcome.result !== undefined) return outcome;
     // Another check may throw on the state of an unfinished run.
     this.shortened = undefined;
     return undefined;
-  }
-
-  private answer(trial: Trial): OracleAnswer {
-    try {
-      const outcome = this.shortenedRun(trial) ?? this.trials.of(trial);
-      return answerOf(outcome, this.property, this.safetyOnly, this.way);
-    } catch (error) {
-      if (error instanceof ConfigError) return 'impossible';
-      throw error;
-    }
   }
 }

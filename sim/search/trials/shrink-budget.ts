@@ -1,6 +1,15 @@
 /** The number of runs that shrinking may use. It never depends on host time, so findings are deterministic. */
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
 
+export interface InvestigationBudget {
+  /** The maximum number of runs for shrinking one failure. With 0, it is reported unshrunk. */
+  readonly minimiseRuns: number;
+  /** Set if an example gets fewer runs when each has many events. */
+  readonly countsEvents?: boolean | undefined;
+  /** The number of re-randomised runs at each point of the inevitability curve. 0 disables the curve. */
+  readonly futures: number;
+}
+
 export const FULL_BUDGET = 300;
 const PROGRAM_BUDGET = 30;
 
@@ -10,9 +19,21 @@ export const TRIGGER_BUDGET = 24;
 /** From this number of events, a run takes long enough for a user to notice hundreds of them. */
 const LONG_RUN = 5_000;
 
+/** An example has about this many events for shrinking, but at least this many runs. */
+const EXAMPLE = { events: 1_000_000, runs: 16 } as const;
+/** Shorter runs keep their budget. */
+const SLOW_RUN = 20_000;
+
 /** Returns the budget for an example whose trigger is known. One fault in a long run leaves little to gain. */
-export const exampleBudget = (budget: number, faults: number, events: number): number =>
-  faults <= 1 && events >= LONG_RUN ? Math.min(budget, Math.max(FULL_BUDGET / 3, Math.floor(budget / 3))) : budget;
+export function exampleBudget(
+  { minimiseRuns: budget, countsEvents }: InvestigationBudget,
+  { schedule, events }: { readonly schedule: readonly unknown[]; readonly events: number },
+): number {
+  if (countsEvents === true && events >= SLOW_RUN)
+    return Math.min(budget, Math.max(EXAMPLE.runs, Math.floor(EXAMPLE.events / events)));
+  if (schedule.length > 1 || events < LONG_RUN) return budget;
+  return Math.min(budget, Math.max(FULL_BUDGET / 3, Math.floor(budget / 3)));
+}
 
 /** The number of runs that the analysis of one failure may have made in total at the end of each of its phases. */
 export interface RunLimits {

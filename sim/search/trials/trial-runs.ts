@@ -1,12 +1,14 @@
 /** Runs and counts the trials that analyse one failure, and reuses recent results. */
 import { parseSchedule } from '../../faults/core/schedule.ts';
-import { countingRuns } from '../../run/counting-runs.ts';
+import { countingRuns, uncounted } from '../../run/counting-runs.ts';
 import { replayOptionsOf, reproOf } from '../../run/repro.ts';
 import type { RunResult } from '../../run/result.ts';
 import { run } from '../../run/run.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { sharedBaseline } from '../../run/shared-baseline.ts';
+import { withWorld } from '../../run/with-world.ts';
 import type { World } from '../../world/world.ts';
+import { RunCounter, totalOf } from './run-counter.ts';
 import { attempt, keyOf, optionsOf, type Attempt, type Trial } from './trial.ts';
 
 /** The bounds on the results that stay in memory. */
@@ -32,44 +34,46 @@ export function trialOf(result: RunResult): Trial {
   } as Trial;
 }
 
+/** Returns the outcome of a trial without faults, if the scenario shares that run. */
+export function baselineOf(scenario: Scenario, trial: Trial): Attempt | undefined {
+  if (trial.faults.length > 0 || trial.owedFrom !== undefined) return undefined;
+  const baseline = sharedBaseline(scenario, optionsOf(trial), run);
+  return baseline && { result: baseline.result };
+}
+
 /** Thrown to abandon an optional analysis. */
 const OVER_LIMIT = new Error('the analysis has used up its runs');
 
 export class TrialRuns {
   readonly scenario: Scenario;
+  readonly counter = new RunCounter('confirm');
   /** The value of `count` at which shrinking ends. */
   limit = Infinity;
   private readonly complete: Scenario;
   private skippedReruns: World['skippedReruns'];
   private isLimitStrict = false;
-  private simulated = 0;
-  private requested = 0;
   private readonly isShared: boolean;
-  private readonly counted = new Set<string>();
+  private readonly requested = new Set<string>();
   private readonly recent: RecentRuns;
   private readonly repeat: Repeat | undefined;
 
-  /** `shared` has the results that the analyses of other failures have left. */
+  /**
+   * `shared` has the results that the analyses of other failures have left. Which of them are there depends on the worker,
+   * so each distinct trial then counts as one run.
+   */
   constructor(scenario: Scenario, shared?: RecentRuns, repeat?: Repeat) {
     this.repeat = repeat;
-    this.complete = countingRuns(scenario, () => this.simulated++);
-    this.scenario = {
-      ...this.complete,
-      build: (context) => {
-        (context.world as World).skippedReruns = this.skippedReruns;
-        return this.complete.build(context);
-      },
-    };
     this.recent = shared ?? new Map();
     this.isShared = shared !== undefined;
+    this.complete = countingRuns(scenario, (events, isNested) => {
+      if (!(isNested && this.isShared)) this.counter.add(events);
+    });
+    this.scenario = withWorld(this.complete, (world) => (world.skippedReruns = this.skippedReruns));
   }
 
-  /**
-   * The number of simulations so far. With shared results, that would depend on how failures are distributed to workers,
-   * so each distinct trial then counts as one.
-   */
+  /** The number of simulations so far. */
   get count(): number {
-    return this.isShared ? this.requested : this.simulated;
+    return totalOf(this.counter.counts).runs;
   }
 
   /** Leaves out the longer runs that test for a steady state, and those for warnings. They never add or remove a violation. */
@@ -78,10 +82,9 @@ export class TrialRuns {
     return this;
   }
 
-  /** Notes runs of `scenario` that the caller makes itself. */
-  noteRuns(count: number): void {
+  /** Call it before a run of `scenario` that does not go through `of`. */
+  checkLimit(): void {
     if (this.isLimitStrict && this.count >= this.limit) throw OVER_LIMIT;
-    this.requested += count;
   }
 
   /** Returns the result of `analyse`, or undefined if it needs another run after `count` has reached `limit`. */
@@ -103,9 +106,12 @@ export class TrialRuns {
   /** @throws ConfigError if the trial is invalid. */
   of(trial: Trial): Attempt {
     const key = keyOf(trial);
-    if (!this.counted.has(key)) this.noteRuns(1);
-    this.counted.add(key);
-    const outcome = this.recent.get(key) ?? this.baselineOf(trial) ?? attempt(this.scenario, trial);
+    const isNew = !this.requested.has(key);
+    if (isNew) this.checkLimit();
+    this.requested.add(key);
+    const scenario = this.isShared ? uncounted(this.scenario) : this.scenario;
+    const outcome = this.recent.get(key) ?? baselineOf(scenario, trial) ?? attempt(scenario, trial);
+    if (isNew && this.isShared) this.counter.add(outcome.result?.engine.events ?? 0);
     this.keep(key, outcome);
     return outcome;
   }
@@ -115,8 +121,8 @@ export class TrialRuns {
     const { skippedReruns } = this;
     const key = keyOf(trial);
     if (skippedReruns === undefined || (!skippedReruns.wasNeeded && this.recent.has(key))) return this.of(trial);
-    if (!this.counted.has(key)) this.noteRuns(1);
-    this.counted.add(key);
+    if (!this.requested.has(key)) this.checkLimit();
+    this.requested.add(key);
     const outcome = attempt(this.complete, trial);
     this.keep(key, outcome);
     return outcome;
@@ -126,22 +132,16 @@ export class TrialRuns {
   repeats(trial: Trial, earlier: Attempt): boolean {
     const summaryOf = ({ result, error }: Attempt): string =>
       JSON.stringify([error, result?.digest, result?.verdicts.map(({ status }) => status === 'violated')]);
-    this.requested++;
     const result = earlier.result && this.repeat?.(earlier.result);
+    if (result !== undefined) this.counter.during('confirm', () => this.counter.add(result.engine.events));
     // A recorded run can differ merely because it is recorded, so only a plain run can refute the failure.
     if (result !== undefined && summaryOf(earlier) === summaryOf({ result })) return true;
-    return summaryOf(earlier) === summaryOf(attempt(this.scenario, trial));
+    return summaryOf(earlier) === summaryOf(this.counter.during('confirm', () => attempt(this.scenario, trial)));
   }
 
   /** Remembers the outcome of a trial that has run elsewhere. */
   add(trial: Trial, outcome: Attempt): void {
     this.keep(keyOf(trial), outcome);
-  }
-
-  private baselineOf(trial: Trial): Attempt | undefined {
-    if (trial.faults.length > 0 || trial.owedFrom !== undefined) return undefined;
-    const baseline = sharedBaseline(this.scenario, optionsOf(trial), run);
-    return baseline && { result: baseline.result };
   }
 
   private keep(key: string, outcome: Attempt): void {
