@@ -11,6 +11,7 @@
  * restarted client numbers its operations from its boot time in µs. Numbers and written values therefore never repeat,
  * although the client persists nothing.
  */
+import { keptLoop } from '../base/sequential-loop.ts';
 import {
   CallError,
   ConfigError,
@@ -248,6 +249,7 @@ class OperationRunner<P> {
 
   /** Starts an open-loop operation, or queues it if the concurrency limit is reached. */
   arrive(state: ClientState, ctx: ClientContext, intended: ScheduledOperation): void {
+    if (ctx.operationPlan()?.kept?.has(intended.n) === false) return;
     ctx.count('offered');
     if (state.open >= this.options.workload.concurrency) state.backlog.push(intended);
     else this.begin(state, ctx, intended);
@@ -271,6 +273,11 @@ class OperationRunner<P> {
   /** Runs one user of a closed loop. */
   *user(ctx: ClientContext, session: number): Flow {
     const { workload } = this.options;
+    const plan = ctx.operationPlan();
+    if (plan?.kept !== undefined)
+      return yield* keptLoop(plan, session, ctx, ({ n, at = 0 }) =>
+        this.performKept(ctx, { n, at, user: session }, session),
+      );
     const early = workload.from - ctx.clock.monotonic;
     if (early > 0) yield* ctx.sleep(early);
     let due = ctx.clock.monotonic + Math.round(((workload.pace ?? 0) * session) / workload.users);
@@ -292,6 +299,13 @@ class OperationRunner<P> {
       if (workload.pace !== undefined) due += Math.max(1, Math.round(workload.pace / ctx.load.rate));
       ctx.update((state) => state.open--);
     }
+  }
+
+  private *performKept(ctx: ClientContext, intended: ScheduledOperation, session: number): Flow {
+    ctx.update((state) => state.open++);
+    ctx.count('offered');
+    yield* this.perform(ctx, intended, session, false);
+    ctx.update((state) => state.open--);
   }
 
   /**
@@ -334,6 +348,7 @@ class OperationRunner<P> {
     const { n, at } = intended;
     const request = this.options.operation(ctx, n, this.drawsOf(ctx).operations.at(n), intended);
     const begun = ctx.clock.monotonic;
+    ctx.operationPlan()?.start(this.options.workload.kind === 'closed' ? { n, at, user: session } : { n });
     const id = this.options.record === false ? -1 : this.invoke(ctx, request, session, at < begun ? at : undefined);
     if (this.budget !== undefined) deposit(this.budget, ctx);
     return { n, at, request, id, begun, attempt: 1, target: undefined, wait: 0, indefinite: false };

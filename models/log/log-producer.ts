@@ -9,6 +9,7 @@
  *
  * Simplifications: there is no batching, and keys are hashed with MurmurHash3 (Kafka uses MurmurHash2).
  */
+import { sequentialLoop } from '../base/sequential-loop.ts';
 import {
   byName,
   CallError,
@@ -189,10 +190,9 @@ function settingsOf(options: LogProducerOptions): Settings {
   return { brokers, partitions, acks, idempotent, maxInFlight, every, keys, timeout, deliveryTimeout, until };
 }
 
-function* publishing({ every, until, keys, partitions, deliveryTimeout }: Settings, ctx: ProducerContext): Flow {
-  for (;;) {
-    yield* ctx.sleep(every.sample(ctx.random));
-    if (ctx.clock.monotonic >= until) return;
+function publishing({ every, until, keys, partitions, deliveryTimeout }: Settings, ctx: ProducerContext): Flow {
+  // oxlint-disable-next-line require-yield -- Queueing a message takes no time.
+  return sequentialLoop({ pause: every, until }, ctx, function* enqueue() {
     const key = `k${ctx.random.between(0, keys - 1)}`;
     const partition = partitions[murmur3(key) % partitions.length] as string;
     ctx.update((state) => {
@@ -200,7 +200,7 @@ function* publishing({ every, until, keys, partitions, deliveryTimeout }: Settin
       (state.lanes[partition] as Lane).waiting.push({ id, key, expires: ctx.clock.monotonic + deliveryTimeout });
     });
     ctx.signal(queuedFor(partition));
-  }
+  });
 }
 
 function* sending(partition: string, worker: number, settings: Settings, ctx: ProducerContext): Flow {

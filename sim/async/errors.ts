@@ -1,6 +1,7 @@
 /** The errors that async nodes receive, and those with which they fail a run. */
 import { isObject } from '../base/objects.ts';
 import { CallError } from '../world/call-error.ts';
+import { skippedError } from '../world/operation-limits.ts';
 
 /** Libraries expect an `Error`, so a failure is an instance of both classes. Without `new Error`, it needs no stack trace. */
 const FAILURE: object = Object.create(Error.prototype, {
@@ -31,3 +32,15 @@ export function unhandled(reason: unknown): Error {
   error.stack = stackOf(String(error), isObject(reason) ? (reason as Error) : undefined);
   return error;
 }
+
+const REMOVED = new WeakSet<object>();
+
+/** Returns the failure of an operation that shrinking has removed. A loop that handles failures goes on to the next one. */
+export function removedOperation(): Error {
+  const error = toError(skippedError());
+  REMOVED.add(error);
+  return error;
+}
+
+/** Code that does not handle this failure just stops, as it does at the end of a shortened workload. */
+export const isRemovedOperation = (error: unknown): boolean => isObject(error) && REMOVED.has(error);

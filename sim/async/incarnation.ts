@@ -12,9 +12,10 @@ import { EventKind } from '../world/event-kind.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
+import { SleepOp } from '../world/call.ts';
 import { OperationWithheld } from '../world/operation-limits.ts';
 import { Connections, ConnectionSegment } from './connections.ts';
-import { toCallError } from './errors.ts';
+import { removedOperation, toCallError } from './errors.ts';
 import type { AsyncNode, Connection } from './node-api.ts';
 import { NodeLoop } from './node-loop.ts';
 import { copyMessage } from './payloads.ts';
@@ -179,6 +180,15 @@ export class Incarnation {
     if (typeof invocation?.f !== 'string' || typeof work !== 'function')
       this.reject("node.operation expects an invocation and a function, as in ({ f: 'read', key: 'x' }, () => …)");
     if (!loop.admits('invokes', invocation)) return NEVER_SETTLES();
+    const plan = invocation.essential || invocation.background ? undefined : node.world.withholding?.followedBy(node);
+    if (plan !== undefined) {
+      const n = plan.count++;
+      if (plan.isOver(n)) return NEVER_SETTLES();
+      if (plan.kept?.has(n) === false) throw removedOperation();
+      const wait = (plan.kept?.get(n)?.at ?? 0) - node.clock.monotonic;
+      if (wait > 0) await loop.wait(new SleepOp(wait));
+      plan.start({ n, at: node.clock.monotonic });
+    }
     let session = 1;
     while (busySessions.has(session)) session++;
     let id: number;

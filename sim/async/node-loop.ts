@@ -15,7 +15,7 @@ import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
 import type { World } from '../world/world.ts';
-import { toError, unhandled } from './errors.ts';
+import { isRemovedOperation, toError, unhandled } from './errors.ts';
 import { claimErrors, drain, isInOwnTurn } from './host-process.ts';
 import { ioError, RealWork, watchIoFunctions } from './real-work.ts';
 
@@ -32,7 +32,7 @@ export function beginTurns(world: World): void {
       "a turn of its own: wrap the whole test, as in await inOwnTurn(() => expect(run(scenario)).toHold()), with inOwnTurn from 'orrery'",
     );
   const stopClaiming = claimErrors((event, error) => {
-    current?.fail(event === 'unhandledRejection' ? unhandled(error) : error);
+    if (!isRemovedOperation(error)) current?.fail(event === 'unhandledRejection' ? unhandled(error) : error);
     return current !== undefined;
   });
   world.cleanUps.push(stopClaiming, watchIoFunctions());
@@ -113,7 +113,7 @@ export class NodeLoop implements EventLoop {
 
   /** Ends the run after this turn. The engine would take a `CallError` for the failure of one flow. */
   fail(error: unknown): void {
-    this.failure ??= { error: error instanceof CallError ? unhandled(error) : error };
+    if (!isRemovedOperation(error)) this.failure ??= { error: error instanceof CallError ? unhandled(error) : error };
   }
 
   resourceCreated(type: string, resource: object): void {

@@ -31,6 +31,12 @@ export class RandomStream implements RandomSource {
     return (this.#draw ??= generatorFor(this.seed, this.name))();
   }
 
+  /** @internal Takes each further value from `next`, which can call the generator. */
+  intercept(next: (draw: () => number) => number): void {
+    const draw = this.#draw ?? generatorFor(this.seed, this.name);
+    this.#draw = () => next(draw);
+  }
+
   /** Returns a uniform unsigned 32-bit integer. */
   uint32(): number {
     return this.next() * 2 ** 32;

@@ -19,6 +19,13 @@ import { ENDS_WITHOUT_ERROR, orAborted } from './aborted-run.ts';
 const text = v.pipe(v.string(), v.minLength(1));
 const wholeNumber = v.pipe(v.number(), v.integer(), v.minValue(0));
 
+const keptOperation = v.strictObject({
+  n: wholeNumber,
+  at: v.optional(v.number()),
+  user: v.optional(wholeNumber),
+  draws: v.optional(v.pipe(wholeNumber, v.maxValue(100_000_000))),
+});
+
 const schema = v.strictObject({
   schemaVersion: v.picklist([1, REPRO_SCHEMA_VERSION]),
   scenario: text,
@@ -41,6 +48,7 @@ const schema = v.strictObject({
     v.strictObject({
       before: v.optional(wholeNumber),
       perClient: v.optional(recordOf(wholeNumber)),
+      only: v.optional(recordOf(v.array(keptOperation))),
       keepsJobs: v.optional(v.boolean()),
     }),
   ),

@@ -77,11 +77,16 @@ type ReproFinding = {
   storm?: { seed: string; profile: string; k: number } | undefined;
 };
 
+/** An operation's number, and if its client needs them its time in µs, its user and the random values drawn before it. */
+type ReproOperation = { n: number; at?: number | undefined; user?: number | undefined; draws?: number | undefined };
+
 type ReproLimits = {
   /** No operation starts at or after this time, in µs. */
   before?: number | undefined;
   /** The maximum number of operations for each client, by name. */
   perClient?: { [client: string]: number } | undefined;
+  /** The only operations that each of these clients performs. */
+  only?: { [client: string]: ReproOperation[] } | undefined;
   /** Whether background jobs are exempt. */
   keepsJobs?: boolean | undefined;
 };
@@ -134,7 +139,7 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
     ...(result.sequences && { sequences: [...result.sequences] }),
     schedule: [...result.schedule],
     ...(result.noise === undefined ? {} : { noise: result.noise }),
-    ...(result.limited === undefined ? {} : { limited: result.limited }),
+    ...(result.limited === undefined ? {} : { limited: result.limited as ReproLimits }),
     ...(result.owedFrom === undefined ? {} : { owedFrom: result.owedFrom }),
     ...(result.order === undefined ? {} : { order: { ...result.order, taken: [...result.order.taken] } }),
     status: result.status,
@@ -170,6 +175,7 @@ export function replayOptionsOf({
   const operations: OperationLimits | undefined = limited && {
     ...(limited.before === undefined ? {} : { before: limited.before }),
     ...(limited.perClient === undefined ? {} : { perClient: limited.perClient }),
+    ...(limited.only && { only: limited.only }),
     ...(limited.keepsJobs && { keepsJobs: true }),
   };
   return {

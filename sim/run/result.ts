@@ -98,6 +98,8 @@ export interface RunResult extends Lesson, LegacyFlags {
   readonly noise?: 'nominal';
   /** The limits on client operations, if any. */
   readonly limited?: OperationLimits;
+  /** @internal Set if an operation that these limits skip may have had an effect. */
+  readonly hasLeakedOperation?: true;
   /** The time from which liveness was required, in µs, if it is not the time at which the last fault healed. */
   readonly owedFrom?: Micros;
   /** The event order that a director chose, if there was one. */

@@ -455,6 +455,7 @@ function replayFields(world: World, options: RunOptions, { healed, order }: Fini
     ...(world.sequences === 'explore' && { explored: world.explored }),
     ...(noise === 'nominal' ? { noise } : {}),
     ...(operations === undefined ? {} : { limited: operations }),
+    ...(world.withholding?.hasLeaked && { hasLeakedOperation: true }),
     ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),
     ...(order === undefined ? {} : { order }),
   };

@@ -6,6 +6,7 @@ import { CallError, reject, timeout } from './call-error.ts';
 import { EventKind } from './event-kind.ts';
 import type { FlowEnd } from './flow.ts';
 import type { Node } from './node.ts';
+import { skippedError } from './operation-limits.ts';
 import { Op } from './op.ts';
 
 /** The timeout of a call that does not specify one. */
@@ -167,6 +168,14 @@ export class SleepOp extends Op<void> {
 
   protected override stop(): void {
     if (this.alarm !== NO_EVENT) this.host?.world.queue.cancel(this.alarm);
+  }
+}
+
+/** A call of an operation that shrinking has removed. It is rejected after the delay, without being sent. */
+export class SkippedCall extends SleepOp {
+  override wake(): void {
+    this.alarm = NO_EVENT;
+    this.fail(skippedError());
   }
 }
 

@@ -3,6 +3,7 @@ import { canonicalJson } from '../base/json.ts';
 import type { Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Node } from './node.ts';
+import { SKIPPED } from './operation-limits.ts';
 import { foldCompletion } from './output-digest.ts';
 import type { World } from './world.ts';
 
@@ -47,4 +48,21 @@ export function recordCompletion(
     `#${id} ${outcome} ${canonicalJson(output)}`,
   );
   return operation;
+}
+
+/** Stands for an operation that shrinking has removed from a loop. It is in no history. */
+export function skippedOperation({ id: client, world: { now } }: Node, outcome: Operation['outcome']): Operation {
+  return {
+    id: SKIPPED,
+    client,
+    f: '',
+    key: '',
+    input: undefined,
+    output: undefined,
+    outcome,
+    invokedAt: now,
+    completedAt: now,
+    invoked: 0,
+    completed: 0,
+  };
 }

@@ -7,7 +7,7 @@ import type { Operation } from '../history/operation.ts';
 import type { RandomStream } from '../random/stream.ts';
 import type { RequestRecording } from '../trace/service-requests.ts';
 import type { AnyNodeRef, Flow, MessageOf, NodeRef, Payload, Reply } from './actor.ts';
-import { DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, wakeAll, wakeWhile, SleepOp } from './call.ts';
+import { DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, wakeAll, wakeWhile, SkippedCall, SleepOp } from './call.ts';
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
 import type { CompiledActor } from './compiled-actor.ts';
@@ -24,6 +24,7 @@ import type { Load } from './load.ts';
 import type { LogBatch, LogPosition } from './logs.ts';
 import type { Measured, Meters } from './meters.ts';
 import type { SendOptions, CallOptions } from './message-options.ts';
+import type { ClientPlan } from './kept-operations.ts';
 import type { Node } from './node.ts';
 import type { NodeClock } from './node-clock.ts';
 import type { Op } from './op.ts';
@@ -180,6 +181,8 @@ export class Context<S = unknown> {
     payload: Payload<P, M>,
     options: CallOptions = {},
   ): Op<Reply<P, M>> {
+    const delay = this.#world.withholding?.rejectionDelay(this.#node);
+    if (delay !== undefined) return awaited(this.#node, 'ctx.call', new SkippedCall(delay) as Op<Reply<P, M>>);
     const call = createCall(this.#node, to, message, this.#outgoing(to, message, payload), options);
     return awaited(this.#node, 'ctx.call', call as Op<Reply<P, M>>);
   }
@@ -323,6 +326,11 @@ export class Context<S = unknown> {
   /** Returns true if the timer is set. */
   timerArmed(name: string): boolean {
     return this.#world.timers.at(timerPlace(this.#node, name)) !== NO_EVENT;
+  }
+
+  /** @internal Returns the operations that this client is to perform, in a run whose workload is shrunk. */
+  operationPlan(): ClientPlan | undefined {
+    return this.#world.withholding?.followedBy(this.#node);
   }
 
   /**
@@ -492,6 +500,7 @@ export class Context<S = unknown> {
   }
 
   #outgoing(to: NodeRef, message: string, payload: unknown): unknown {
+    this.#world.withholding?.sends(this.#node);
     if (this.#guard !== undefined) return this.#guard.payload(this.#node, message, payload);
     return this.#world.guards.fromModel(this.#node, to.index, message, payload);
   }

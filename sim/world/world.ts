@@ -42,9 +42,9 @@ import { Topology, type NetworkOptions } from './topology.ts';
 import { Tracer } from './tracer.ts';
 import { trafficCounts, type TrafficCounts } from './traffic.ts';
 import { Output, type PrintedLine } from './output.ts';
-import { recordCompletion, recordInvocation } from './client-operations.ts';
+import { recordCompletion, recordInvocation, skippedOperation } from './client-operations.ts';
 import { Guards } from './guards.ts';
-import { OperationWithheld, Withholding } from './operation-limits.ts';
+import { OperationWithheld, SKIPPED, Withholding } from './operation-limits.ts';
 import type { WorldOptions } from './world-options.ts';
 import type { ExplorationClock, ExploredSequence } from './request-sequence.ts';
 
@@ -138,7 +138,8 @@ export class World {
   private readonly deferred: Deferred[] = [];
   /** The number of deferred entries that have already run. */
   private drained = 0;
-  private readonly withholding: Withholding | undefined;
+  /** @internal */
+  readonly withholding: Withholding | undefined;
 
   constructor(options: WorldOptions) {
     this.seed = options.seed;
@@ -481,8 +482,10 @@ export class World {
   // ── Clients ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   invoke(node: Node, invocation: Invocation, session: string | undefined): number {
-    if (invocation.essential !== true) this.withholding?.admit(node.id, this.now, invocation.background);
-    return recordInvocation(this, node, invocation, session);
+    if (invocation.essential !== true && this.withholding?.admit(node, invocation.background) === false) return SKIPPED;
+    const id = recordInvocation(this, node, invocation, session);
+    if (invocation.essential !== true) this.withholding?.invoked(node, id);
+    return id;
   }
 
   complete(
@@ -492,6 +495,8 @@ export class World {
     output: unknown,
     answeredBy: string | undefined,
   ): Operation {
+    this.withholding?.completed(node, id, outcome === 'ok');
+    if (id === SKIPPED && this.withholding !== undefined) return skippedOperation(node, outcome);
     return recordCompletion(this, node, id, outcome, output, answeredBy);
   }
 

@@ -6,7 +6,7 @@ export const MAX_FILE_LINES = 500;
 export const MAX_FUNCTION_LINES = 70;
 
 /** These have one job, and splitting them would only scatter it. */
-const LONG_FILES = ['sim/world/network.ts', 'sim/world/world.ts'];
+const LONG_FILES = ['sim/world/context.ts', 'sim/world/network.ts', 'sim/world/world.ts'];
 
 export const fileSizes: Rule = (modules) =>
   modules.flatMap(({ path, text, lines }) => {

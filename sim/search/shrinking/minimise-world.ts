@@ -1,7 +1,6 @@
-/** Shrinking steps that remove client operations, nodes and network jitter. */
+/** Shrinking steps that remove request sequences, nodes and network jitter. */
 import { unlessInvalid } from '../../base/errors.ts';
 import { conditionsOf } from '../../base/run-seed.ts';
-import { ms } from '../../base/time.ts';
 import { parseFault, type Fault } from '../../faults/core/fault.ts';
 import type { FaultSchedule } from '../../faults/core/schedule.ts';
 import { checkTargets, knownTargets, type KnownTargets } from '../../faults/core/targets.ts';
@@ -17,40 +16,6 @@ import { carrying } from '../../world/request-sequence.ts';
 
 const TRIES = 5;
 
-/**
- * Removes the operations after the failure, then all operations of unneeded clients. `shown` is a failing run, which
- * supplies the clients and times.
- */
-export function withholdOperations(m: ShrinkState, shown: RunResult): void {
-  const operations = shown.operations.filter(({ background }) => background !== true);
-  const last = operations.at(-1);
-  if (last === undefined) return;
-  const limited = (): NonNullable<Trial['limited']> =>
-    m.trial.limited ?? (operations.length < shown.operations.length ? { keepsJobs: true } : {});
-  const high = Math.min(limited().before ?? Infinity, last.invokedAt + 1);
-  const stopAt = (before: number): boolean => m.accept('operations', { ...m.trial, limited: { ...limited(), before } });
-  if (stopAt(high)) stopEarlier(m.trial, (operations[0] ?? last).invokedAt + 1, high, stopAt);
-  const clients = [...new Set(operations.map(({ client }) => nodeOf(client)))];
-  const silent = new Set(Object.keys(limited().perClient ?? {}));
-  const talking = clients.filter((client) => !silent.has(client));
-  ddmin(talking, (needed) => {
-    const perClient = Object.fromEntries(
-      clients.filter((client) => !needed.includes(client)).map((client) => [client, 0]),
-    );
-    return m.accept('operations', { ...m.trial, limited: { ...limited(), perClient } });
-  });
-}
-
-/**
- * Moves the cut-off for operations earlier. Those after the last fault are rarely needed, so it tries that range first.
- */
-function stopEarlier({ faults }: Trial, low: number, high: number, stopAt: (before: number) => boolean): void {
-  const halving = { tries: TRIES, grain: ms(10) };
-  const lastFault = Math.max(low, Math.min(faults.at(-1)?.at ?? 0, high));
-  if (smallestAccepted(lastFault, high, stopAt, halving) === lastFault)
-    smallestAccepted(low, lastFault, stopAt, halving);
-}
-
 /** Removes the request sequences that the failure does not need. At least one stays. `shown` is a failing run, which lists them. */
 export function dropSequences(m: ShrinkState, shown: RunResult): void {
   const { sequences = shown.sequences } = m.trial;
@@ -60,9 +25,6 @@ export function dropSequences(m: ShrinkState, shown: RunResult): void {
     (kept) => kept.length > 0 && m.accept('operations', { ...m.trial, sequences: carrying(sequences[0], kept) }),
   );
 }
-
-/** Returns the node of a client name, which may have a session suffix. */
-const nodeOf = (client: string): string => client.split('/')[0] as string;
 
 /** Lowers the parameters that set the number of nodes. Removed nodes are also removed from the faults' targets. */
 export function removeNodes(m: ShrinkState): void {
@@ -87,13 +49,12 @@ function resized({ scenario, trial }: ShrinkState, name: string, size: number): 
 }
 
 function limitsOf(
-  { perClient, ...rest }: NonNullable<Trial['limited']>,
+  { only, ...rest }: NonNullable<Trial['limited']>,
   { nodes }: KnownTargets,
 ): NonNullable<Trial['limited']> {
-  if (perClient === undefined) return rest;
   return {
     ...rest,
-    perClient: Object.fromEntries(Object.entries(perClient).filter(([client]) => nodes.includes(client))),
+    ...(only && { only: Object.fromEntries(Object.entries(only).filter(([id]) => nodes.includes(id))) }),
   };
 }
 

@@ -19,7 +19,8 @@ import type { Scenario } from '../../run/scenario.ts';
 import { mayBeTargeted } from './anchors.ts';
 import { softenFaults } from './mildest.ts';
 import { dropOneByOne, removeFaults, roundTimes, shortenFaults, weakenFaults } from './minimise-faults.ts';
-import { dropExtension, dropSequences, flattenNoise, removeNodes, withholdOperations } from './minimise-world.ts';
+import { removeOperations } from './minimise-operations.ts';
+import { dropExtension, dropSequences, flattenNoise, removeNodes } from './minimise-world.ts';
 import { ShrinkState, type Axis } from './shrink-state.ts';
 import { answerOf, Oracle, type OracleOptions } from '../trials/oracle.ts';
 import { tryOtherSeeds } from './other-seeds.ts';
@@ -181,7 +182,10 @@ function oneRound(m: ShrinkState, { result }: Attempt): void {
   const { witness } = result?.verdicts.find((one) => isCheckNamed(one, m.oracle.property)) ?? {};
   if (result !== undefined && witness?.isFinalState !== true) {
     dropSequences(m, result);
-    withholdOperations(m, result);
+    const before = m.trial;
+    if (result.operations.some(({ background }) => background !== true)) removeOperations(m);
+    // Fewer operations often need fewer faults.
+    if (m.trial !== before) removeFaults(m);
   }
   removeNodes(m);
   weakenFaults(m);

@@ -61,7 +61,7 @@ export class Reanchoring {
 /** Returns a time before which two trials have the same events. */
 function firstChange(trial: Trial, next: Trial): Micros {
   const others = ({ limited, ...rest }: Trial): string =>
-    keyOf({ ...rest, limited: { perClient: limited?.perClient ?? {} }, faults: [] });
+    keyOf({ ...rest, limited: { only: limited?.only ?? {} }, faults: [] });
   if (others(trial) !== others(next)) return 0;
   const [was, is] = [trial.limited?.before ?? Infinity, next.limited?.before ?? Infinity];
   const start = (fault: Fault): string => keyOf({ ...trial, faults: [{ ...fault, for: undefined }] });

@@ -39,6 +39,7 @@ export interface OracleOptions {
 
 /** Classifies an attempt for one check and kind of violation. If `way` is undefined, any kind matches. */
 export function answerOf(outcome: Attempt, name: string, safetyOnly: boolean, way?: string): OracleAnswer {
+  if (outcome.result?.hasLeakedOperation) return 'impossible';
   const property = outcome.result?.verdicts.find((verdict) => isCheckNamed(verdict, name))?.check ?? name;
   const failures = failuresOf(outcome, safetyOnly);
   if (failures.includes(property)) {
