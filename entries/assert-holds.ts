@@ -1,20 +1,24 @@
 /**
- * Runs `orrery search` from a test. The command runs in a child process, so its schedules, reports and speed do not depend
- * on the test runner. The call is synchronous, so a test cannot pass because of a missing `await`.
+ * Runs `orrery search` from a test: in a child process for a file, and in the test's process for a scenario object. The
+ * call is synchronous, so a test cannot pass because of a missing `await`.
  */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { searchInProcess } from '../cli/search/in-process.ts';
+import { searchText } from '../reports/index.ts';
 import type { Outline, ReportStatus } from '../reports/model/report.ts';
-import { checkOptions, ConfigError, type OptionFields, type SearchStrategy } from '../sim/index.ts';
+import { searchOutline } from '../reports/search/search-outline.ts';
+import { checkOptions, ConfigError, type OptionFields, type Scenario, type SearchStrategy } from '../sim/index.ts';
+import { withSlashes } from '../programs/os/base/host-paths.ts';
 import { inBuild } from '../programs/os/base/in-build.ts';
 
 /** The options of `assertHolds`. Except for `scenario` and `params`, each is the flag of `orrery search` with that name. */
 export interface AssertHoldsOptions {
   /**
-   * The name of the scenario, if the file exports several.
+   * The name of the scenario, if the file exports several. Only for a file.
    * @defaultValue The file's only scenario.
    */
   readonly scenario?: string;
@@ -54,18 +58,18 @@ export interface AssertHoldsOptions {
    */
   readonly strategy?: SearchStrategy;
   /**
-   * The number of worker threads. The result does not depend on it.
+   * The number of worker threads. The result does not depend on it. Only for a file.
    * @defaultValue The project's configuration, or the number of cores.
    */
   readonly jobs?: number;
   /**
-   * The wall-clock limit of one run, such as `'10s'`.
+   * The wall-clock limit of one run, such as `'10s'`. Only for a file.
    * @defaultValue `'1m'`
    */
   readonly timeout?: string;
   /**
    * The folder for repros and reports.
-   * @defaultValue The project's configuration, or `'orrery-report'`.
+   * @defaultValue `'orrery-report'`, or for a file the project's configuration.
    */
   readonly out?: string;
 }
@@ -84,8 +88,14 @@ const OPTIONS: OptionFields<AssertHoldsOptions> = {
   out: true,
 };
 
-/** The flags that choose the schedules of the usual search. */
-const ONLY_USUAL = /^--(schedules|time|profile|strategy)=/;
+type Settings = Omit<AssertHoldsOptions, 'from'> & { readonly from?: readonly string[] };
+
+/** Why an option cannot apply to a scenario object. */
+const ONLY_FOR_FILES = {
+  scenario: 'it selects among the scenarios of a file',
+  jobs: "its search runs on the test's thread",
+  timeout: "nothing can interrupt a run on the test's thread",
+} as const;
 
 /** The statuses for which stdout explains the result. */
 const VERDICTS: Readonly<Partial<Record<ReportStatus, string>>> = {
@@ -95,29 +105,72 @@ const VERDICTS: Readonly<Partial<Record<ReportStatus, string>>> = {
 };
 
 /**
- * Searches a scenario file, YAML design or Compose file for a failure, as `orrery search --bail` does. A relative path starts
- * at the working directory. If the search passes, its warnings go to `console.warn`. Import it from
+ * Searches a scenario for a failure, as `orrery search --bail` does. It takes a scenario object, or the path of a scenario
+ * file, YAML design or Compose file. A relative path starts at the working directory. If the search passes, its warnings go
+ * to `console.warn`. For an object with async nodes, call it in `inOwnTurn`. Import it from
  * `orrery/test`, which does not load the runtimes of programs.
- * @throws Error unless the search ends without a failure. The message has the steps of the shrunk failure, its replay
- * command and the path of its HTML report, or the reason why the search was undecided or could not run.
+ * @throws Error unless the search ends without a failure. The message has the steps of the shrunk failure, how to replay
+ * it and the path of its HTML report, or the reason why the search was undecided or could not run.
  */
-export function assertHolds(file: string | URL, options: AssertHoldsOptions = {}): void {
-  const { scenario, from = [], ...flags } = checkOptions(options, OPTIONS, 'assertHolds');
-  const target = `${pathOf(file)}${scenario === undefined ? '' : `#${scenario}`}`;
-  const repros = [from].flat().map((path) => `--from=${typeof path === 'object' ? fileURLToPath(path.href) : path}`);
-  const usual = flagsOf(flags);
-  if (repros.length > 0) assertPasses(target, [...repros, ...usual.filter((flag) => !ONLY_USUAL.test(flag))]);
-  assertPasses(target, usual);
+export function assertHolds(scenario: Scenario | string | URL, options: AssertHoldsOptions = {}): void {
+  const { from: given = [], ...usual } = checkOptions(options, OPTIONS, 'assertHolds');
+  const { schedules: _, time: __, profile: ___, strategy: ____, ...shared } = usual;
+  const from = [given].flat().map((path) => (typeof path === 'object' ? fileURLToPath(path.href) : path));
+  const assertPasses = (settings: Settings): void =>
+    isScenario(scenario) ? assertObjectPasses(scenario, settings) : assertFilePasses(scenario, settings);
+  // An invalid option must not wait for the repros.
+  flagsOf(usual);
+  if (from.length > 0) assertPasses({ ...shared, from });
+  assertPasses(usual);
 }
 
-function assertPasses(target: string, flags: readonly string[]): void {
+const isScenario = (value: unknown): value is Scenario =>
+  typeof (value as Partial<Scenario> | null | undefined)?.build === 'function';
+
+function fail(lines: readonly string[]): never {
+  const failure = new Error(lines.join('\n').trimEnd());
+  Error.captureStackTrace(failure, assertHolds);
+  throw failure;
+}
+
+const warningLines = (outline: Outline | undefined): readonly string[] =>
+  (outline?.warnings ?? []).map(({ message }) => `warning: ${message}`);
+
+function assertObjectPasses(scenario: Scenario, settings: Settings): void {
+  for (const [name, reason] of Object.entries(ONLY_FOR_FILES)) {
+    const value = settings[name as keyof typeof ONLY_FOR_FILES];
+    if (value !== undefined)
+      throw new ConfigError(`assertHolds.${name}`, value, `no value for a scenario object, because ${reason}`);
+  }
+  const { seed, schedules, time, strategy, from, params = {}, profile, out = 'orrery-report' } = settings;
+  const entry = searchInProcess(
+    scenario,
+    {
+      seed: seed === undefined ? undefined : String(seed),
+      schedules,
+      time: time === undefined ? undefined : String(time),
+      strategy,
+      from,
+      out,
+      profile: profile === undefined ? undefined : [profile].flat(),
+      param: Object.entries(params).map(([name, value]) => `${name}=${value}`),
+    },
+    (path) => `assertHolds(scenario, { from: ${JSON.stringify(withSlashes(path))} })`,
+  );
+  const outline = searchOutline(entry);
+  if (outline.status === 'passed') return warningLines(outline).forEach((line) => console.warn(line));
+  const headline = `${scenario.name} ${VERDICTS[outline.status] ?? 'could not be searched'}`;
+  fail([headline, `seed ${entry.summary.seed}`, ...warningLines(outline), searchText(entry)]);
+}
+
+function assertFilePasses(file: string | URL, { scenario, ...settings }: Settings): void {
+  const target = `${pathOf(file)}${scenario === undefined ? '' : `#${scenario}`}`;
   const command = inBuild('cli/orrery.js');
   if (command === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
-  const args = [command, 'search', target, '--bail', '--no-color', ...flags];
+  const args = [command, 'search', target, '--bail', '--no-color', ...flagsOf(settings)];
   const { status, signal, error, stdout, stderr, outline } = runSearch(args);
   if (error !== undefined) throw error;
-  const warnings = (outline?.warnings ?? []).map(({ message }) => `warning: ${message}`);
-  if (status === 0) return warnings.forEach((line) => console.warn(line));
+  if (status === 0) return warningLines(outline).forEach((line) => console.warn(line));
   // An error of the command can follow its report.
   const verdict = outline && [1, 3, 5].includes(status ?? 0) ? VERDICTS[outline.status] : undefined;
   const headline = `${target} ${verdict ?? `could not be searched (${signal ?? `exit code ${status}`})`}`;
@@ -125,9 +178,7 @@ function assertPasses(target: string, flags: readonly string[]): void {
   const notices = stderr.split('\n').filter((line) => verdict === undefined || /^(seed|warning:) /.test(line));
   // The shell in which the user started the tests does not have the project's commands in its path.
   const findings = stdout.replaceAll(/^( +re(?:play|test) +)orrery /gm, '$1npx orrery ');
-  const failure = new Error([headline, ...notices, findings].join('\n').trimEnd());
-  Error.captureStackTrace(failure, assertHolds);
-  throw failure;
+  fail([headline, ...notices, findings]);
 }
 
 /** The outline is absent if the command ended before its report. */
@@ -152,9 +203,7 @@ function runSearch(args: readonly string[]): SpawnSyncReturns<string> & { readon
 /** Returns the file as an argument of the command. It may end with `#name`. */
 function pathOf(file: string | URL): string {
   if (typeof file !== 'string' && !(file instanceof URL)) {
-    const expected =
-      'the path of the file that exports the scenario by default, because the worker threads, the replay command and the ' +
-      'report load it from there. For a scenario that exists only in the test, use faultSchedules';
+    const expected = 'a scenario from defineScenario, or the path of a file';
     throw new ConfigError('assertHolds: file', (file as { name?: unknown } | undefined)?.name ?? file, expected);
   }
   const path = relative('.', typeof file === 'string' ? file : fileURLToPath(file));
@@ -168,7 +217,7 @@ function pathOf(file: string | URL): string {
   return path.startsWith('-') ? `.${sep}${path}` : path;
 }
 
-function flagsOf({ params = {}, ...flags }: Omit<AssertHoldsOptions, 'scenario' | 'from'>): string[] {
+function flagsOf({ params = {}, ...flags }: Settings): string[] {
   if (typeof params !== 'object' || params === null || Array.isArray(params))
     throw new ConfigError('assertHolds.params', params, 'an object such as { replicas: 5 }');
   const param = Object.entries(params).map(([name, value]) => `--param=${name}=${value}`);

@@ -28,5 +28,6 @@ export { SERVICE_NAME } from './trace/service-requests.ts';
 export { TRACE_KINDS } from './trace/trace.ts';
 export { defineModel } from './world/actor.ts';
 export type { SideCall } from './world/call-observer.ts';
+export type { ClientPlan, KeptOperation } from './world/kept-operations.ts';
 export { World } from './world/world.ts';
 export { transactionSteps } from './history/operation.ts';

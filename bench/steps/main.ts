@@ -4,6 +4,7 @@
  * Usage: npm run bench:steps -- [options] [case]...
  * - `--base <folder>`: measures another checkout instead, with its own classics and bundled scenarios.
  * - `--reserved`: measures the reserved cases instead of the tuning cases.
+ * - `--seed <n>`: the first seed, instead of 1.
  *
  * It exits with 1 if a required event is not in its trace, and with 2 for an invalid option.
  */
@@ -11,14 +12,14 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { inPackage } from '../../cli/host/package-paths.ts';
-import { ConfigError, oneOf } from '../../sim/index.ts';
+import { ConfigError, oneOf, wholeNumber } from '../../sim/index.ts';
 import { loadRuns, type Runs } from './load-runs.ts';
 import type { Case } from './recording.ts';
 import { RESERVED_CASES } from './reserved-cases.ts';
 import { requirementsOf, scoreSteps, TUNING_CASES } from './score.ts';
 import { scoreTable, type MeasuredRun } from './table.ts';
 
-const OPTIONS = { base: { type: 'string' }, reserved: { type: 'boolean' } } as const;
+const OPTIONS = { base: { type: 'string' }, reserved: { type: 'boolean' }, seed: { type: 'string' } } as const;
 
 function parseOptions(args: string[]) {
   try {
@@ -27,14 +28,14 @@ function parseOptions(args: string[]) {
     throw new ConfigError(
       'options',
       args.join(' '),
-      `--base, --reserved and names of cases (${(error as Error).message})`,
+      `--base, --reserved, --seed and names of cases (${(error as Error).message})`,
     );
   }
 }
 
-function measureCase(runs: Runs, checkout: string, name: string, find: Case): MeasuredRun[] {
+function measureCase(runs: Runs, checkout: string, name: string, find: Case, seed: number): MeasuredRun[] {
   const scenario = runs.scenarioNamed(name, checkout);
-  return runs.failuresOf(scenario).map((failure) => {
+  return runs.failuresOf(scenario, undefined, seed).map((failure) => {
     const result = runs.explainFailure(scenario, failure);
     return { ...scoreSteps(requirementsOf(find, result), result), lines: runs.countLines(result) };
   });
@@ -45,6 +46,7 @@ async function measure(): Promise<void> {
   const { base: checkout = inPackage('.'), reserved } = values;
   if (!existsSync(join(checkout, 'explain/index.ts')))
     throw new ConfigError('--base', checkout, 'the folder of a checkout of Orrery 0.6 or later');
+  const seed = wholeNumber(Number(values.seed ?? 1), '--seed');
   const cases = reserved ? RESERVED_CASES : TUNING_CASES;
   const known = Object.keys(cases);
   const names = positionals.length === 0 ? known : positionals.map((name) => oneOf(name, known, 'case'));
@@ -53,7 +55,7 @@ async function measure(): Promise<void> {
   for (const name of names) {
     process.stderr.write(`${name} …\n`);
     try {
-      measured.set(name, measureCase(runs, checkout, name, cases[name]!));
+      measured.set(name, measureCase(runs, checkout, name, cases[name]!, seed));
     } catch (error) {
       process.stderr.write(`${name} is not measured: ${(error as Error).message}\n`);
       process.exitCode = 1;

@@ -14,7 +14,7 @@ import type { Finding, RunResult, Scenario } from '../../sim/index.ts';
 import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
 import { DEEP_BUGS } from '../deep-bugs/index.ts';
 
-const SEEDS = ['1', '2', '3'];
+const RUNS = 3;
 const MOST_SEEDS = 50;
 const MOST_SCHEDULES = 200;
 const TERMINAL_WIDTH = 120;
@@ -45,24 +45,24 @@ export function shrunkFinding(scenario: Scenario, seed: string): Finding | undef
   return undefined;
 }
 
-function firstFailingSeeds(scenario: Scenario): Failure[] {
+function firstFailingSeeds(scenario: Scenario, first: number): Failure[] {
   const failures: Failure[] = [];
-  for (let seed = 1; seed <= MOST_SEEDS; seed++) {
+  for (let seed = first; seed < first + MOST_SEEDS; seed++) {
     const result = run(scenario, { seed: String(seed) });
     if (result.status === 'violated') failures.push({ result });
-    if (failures.length === SEEDS.length) return failures;
+    if (failures.length === RUNS) return failures;
   }
   throw new Error(`${scenario.name} violates a check with too few of the first ${MOST_SEEDS} seeds`);
 }
 
 /** A protocol bug's own faults are timed for its own seed, so that one run replaces all the searches that miss it. */
-export function failuresOf(scenario: Scenario, find: typeof shrunkFinding = shrunkFinding): Failure[] {
-  if (!DEEP_BUGS.includes(scenario)) return firstFailingSeeds(scenario);
-  const found = SEEDS.flatMap((seed) => {
+export function failuresOf(scenario: Scenario, find: typeof shrunkFinding = shrunkFinding, first = 1): Failure[] {
+  if (!DEEP_BUGS.includes(scenario)) return firstFailingSeeds(scenario, first);
+  const found = Array.from({ length: RUNS }, (_, i) => String(first + i)).flatMap((seed) => {
     const finding = find(scenario, seed);
     return finding?.repro ? [{ result: replay(scenario, finding.repro).result, finding }] : [];
   });
-  return found.length === SEEDS.length ? found : [...found, { result: run(scenario) }];
+  return found.length === RUNS ? found : [...found, { result: run(scenario) }];
 }
 
 /** Returns the run with its trace and its steps. */

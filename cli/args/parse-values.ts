@@ -1,16 +1,6 @@
 /** Parsers for argument values that several commands share. Each throws ConfigError for an invalid value. */
 import { ConfigError, parseDuration, type TraceOptions } from '../../sim/index.ts';
 import { FULL_BUDGET } from '../../sim/search/trials/shrink-budget.ts';
-import { nameOnCommandLine } from '../load/command-text.ts';
-import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
-
-export async function oneScenario(word: string): Promise<LoadedScenario> {
-  const loaded = await resolveScenarios([word]);
-  const [one, ...others] = loaded;
-  if (one !== undefined && others.length === 0) return one;
-  const names = loaded.map(nameOnCommandLine);
-  throw new ConfigError('scenario', word, `one scenario, not ${names.length}: ${names.join(', ')}`);
-}
 
 /** Returns the given seed, or a random one. */
 export function seedFrom(given: string | undefined): string {

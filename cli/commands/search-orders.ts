@@ -17,7 +17,7 @@ import { withPageEngine } from '../html/engine.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { readFaults } from '../args/parse-faults.ts';
 import { nameOfOrders } from '../html/file-names.ts';
-import { sourceFor } from '../load/scenario-source.ts';
+import { sourceFor } from '../load/source-fields.ts';
 import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
 import { withoutAccepted } from '../load/accepted-callbacks.ts';
@@ -31,7 +31,8 @@ import type { StrategyChoice } from '../args/order-options.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { rulesFrom, strategyFrom } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
-import { parseWallTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom } from '../args/parse-values.ts';
+import { parseWallTime, minimiseRunsFrom, seedFrom, timeFrom } from '../args/parse-values.ts';
+import { oneScenario } from '../args/one-scenario.ts';
 import type { Caveats } from '../search/output/publish.ts';
 
 export async function searchEventOrders(

@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { printable } from '../../explain/base/printable.ts';
 import { reviewWarnings, type Warning, type WarningPolicy } from '../../sim/base/warning.ts';
-import { ConfigError, nemesisOf, readParams, type Finding } from '../../sim/index.ts';
+import { ConfigError, readParams, type Finding } from '../../sim/index.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { durationText, ms } from '../../sim/base/time.ts';
 import { asValidated } from '../../programs/os/base/validated.ts';
@@ -13,8 +13,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
-import { nameOfSearch } from '../html/file-names.ts';
-import { sourceFor } from '../load/scenario-source.ts';
+import { sourceFor } from '../load/source-fields.ts';
 import type { DeterminismReport } from '../search/base/double-run.ts';
 import { settingOf, type KeptFinding } from '../search/base/search-task.ts';
 import { checkSample } from '../search/coordinator/determinism-guard.ts';
@@ -37,6 +36,7 @@ import {
   planAround,
   planOf,
   schedulesFrom,
+  searchName,
   skipsExperiments,
 } from '../search/coordinator/plan-search.ts';
 import { readSavedRepros, rejectOtherSources } from '../search/files/saved-repros.ts';
@@ -49,7 +49,8 @@ import { SearchPool } from '../search/coordinator/search-pool.ts';
 import { rejectOrderOptions } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
 import { searchEventOrders } from './search-orders.ts';
-import { parseWallTime, oneScenario } from '../args/parse-values.ts';
+import { parseWallTime } from '../args/parse-values.ts';
+import { oneScenario } from '../args/one-scenario.ts';
 import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
 
 type Arguments = SearchArguments & Pick<Outputs, 'reporters'>;
@@ -352,13 +353,6 @@ function openingLine(plan: SearchPlan, isForFleet: boolean): string {
 function fileName(plan: SearchPlan): string {
   const { number, of } = plan.shard;
   return `${searchName(plan)}${of === 1 ? '' : `-${number}of${of}`}`;
-}
-
-function searchName({ one: { scenario }, seed, params, profiles, strategy, from }: SearchPlan): string {
-  const names = profiles.map(({ name }) => name);
-  const usual = nemesisOf(scenario, params).profiles.map(({ name }) => name);
-  const choices = [...(names.join() === usual.join() ? [] : names), ...(strategy === 'alternate' ? [] : [strategy])];
-  return nameOfSearch(scenario.name, seed, from ? ['from'] : choices, changedParams(scenario, params));
 }
 
 function fileOf(

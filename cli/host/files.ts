@@ -107,3 +107,7 @@ function makeFolder(path: string): void {
 }
 
 const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+
+/** A report can reject the command's options and its output path. These remain errors of the command. */
+export const isUsageError = (error: unknown): boolean =>
+  error instanceof ConfigError && ['--pages', 'output'].includes(error.field);

@@ -3,18 +3,13 @@
  * scripts/build-page.mjs builds, and the scenario's own code, which is bundled here. A user's scenario is taken from
  * the code that was loaded, even if its file has changed since.
  */
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { currentName } from '../../compat/scenario-names.ts';
-import { inPackage, scenarioFile } from '../host/package-paths.ts';
+import { scenarioFile } from '../host/package-paths.ts';
 import { hasPrograms, usesAsyncNodes } from '../load/entry-points.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { bundleForPages, type PageScenario } from './scenario-bundle.ts';
 import { singleModule } from '../load/single-scenario.ts';
-
-let shared: string | undefined;
-/** Returns the simulator core that every report includes. It runs before the scenario's script. */
-export const sharedEngine = (): string => (shared ??= readFileSync(inPackage('dist/page/engine.js'), 'utf8'));
 
 /**
  * Prefers the built module of a bundled scenario: it is the code that ran, and it bundles in a third of the time of the

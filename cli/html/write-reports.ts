@@ -54,10 +54,9 @@ import {
   WHOLE,
   WHOLE_RUN_EVENTS,
 } from '../../explain/reruns/repeat-run.ts';
-import { sharedEngine } from './engine.ts';
 import { nameOfRun } from './file-names.ts';
 import { type PlannedReports, relatedReports } from './related-reports.ts';
-import { sourceFor } from '../load/scenario-source.ts';
+import { sourceFor } from '../load/source-fields.ts';
 import { divergenceText } from '../../explain/reruns/divergence.ts';
 
 function assetsIn(folder: string): PageAssets {
@@ -72,6 +71,10 @@ function assetsIn(folder: string): PageAssets {
 
 let assets: PageAssets | undefined;
 const pageAssets = (): PageAssets => (assets ??= assetsIn(inPackage('dist/page')));
+
+let shared: string | undefined;
+/** Returns the simulator core that every report includes. It runs before the scenario's script. */
+export const sharedEngine = (): string => (shared ??= readFileSync(inPackage('dist/page/engine.js'), 'utf8'));
 
 let tables: string | undefined;
 /** Returns the style sheet for reports without scripts. */
@@ -194,6 +197,8 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
   // A repeated run has only the instants of the faults, and not the steps that started them, nor any analysis.
   const recorded = {
     ...(place.recorded ?? repeatForPage(one, result, kind)),
+    question: result.question,
+    expectation: result.expectation,
     faults: result.faults,
     verdicts: result.verdicts,
     ...(result.review && { review: result.review }),

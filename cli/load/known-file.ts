@@ -1,6 +1,7 @@
 /** Finds and reads the file in which a project lists its known findings. */
 import { isSeq, parseDocument, type Node } from 'yaml';
 import { dataOfYaml } from '../../models/base/yaml-data.ts';
+import type { WarningPolicy } from '../../sim/base/warning.ts';
 import type { NemesisNode } from '../../sim/faults/nemesis/topology.ts';
 import {
   isKnownWarning,
@@ -63,3 +64,11 @@ export function readKnownFile(file: string | undefined): KnownFile | undefined {
   if (path === undefined) return undefined;
   return parseKnownFile(readText(path, 'file of known findings'), path);
 }
+
+export const acceptedWarnings = (one: {
+  readonly file?: string | undefined;
+  readonly scenario: { readonly name: string };
+}): WarningPolicy['accepted'] =>
+  readKnownFile(one.file)?.warnings.flatMap(({ scenario, ...entry }) =>
+    scenario === one.scenario.name ? entry : [],
+  ) ?? [];

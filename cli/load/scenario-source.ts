@@ -19,22 +19,7 @@ import { isComposeFile } from '../compose/files.ts';
 import { isNewNotice } from '../host/node-flags.ts';
 import { isYamlFile, readDesign } from './yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { pathFrom, withSlashes } from '../../programs/os/base/host-paths.ts';
-
-/** Returns the source fields to store in a file in `folder`. They are empty for a bundled scenario. */
-export function sourceFor({ file, given, code }: LoadedScenario, folder: string): ReproSource {
-  if (file === undefined) return {};
-  return {
-    file: pathFrom(folder, file),
-    ...(given === undefined ? {} : { given: withSlashes(given) }),
-    ...(code === undefined ? {} : { code }),
-  };
-}
-
-/** Adjusts the source path of a file that moves from the folder `from` to the folder `to`. */
-export function movedSource<T extends ReproSource>(source: T, from: string, to: string): T {
-  return source.file === undefined ? source : { ...source, file: pathFrom(to, resolve(from, source.file)) };
-}
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 export interface StoredScenario extends ReproSource {
   /** The name of the scenario. */

@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { findDivergence } from '../../explain/reruns/divergence.ts';
 import { lacksSteps } from '../../explain/reruns/recorded-steps.ts';
 import type { RunEntry } from '../../reports/index.ts';
-import { ConfigError, type RunResult } from '../../sim/index.ts';
+import type { RunResult } from '../../sim/index.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { messageOf } from '../host/error-location.ts';
+import { isUsageError } from '../host/files.ts';
 import type { JobContext } from '../host/job-context.ts';
 import { isDebugged } from '../host/run-thread.ts';
 import type * as Pages from '../html/write-reports.ts';
@@ -18,10 +19,6 @@ export interface ReportPlan {
   /** The reason why an earlier attempt at the report has lost its thread. The job then does not try again. */
   readonly reportError?: string;
 }
-
-/** A report can reject the command's options and its output path. These remain errors of the command. */
-export const isUsageError = (error: unknown): boolean =>
-  error instanceof ConfigError && ['--pages', 'output'].includes(error.field);
 
 export class ReportAttempt {
   readonly #one: LoadedScenario;

@@ -28,7 +28,7 @@ import type { LoadedScenario } from '../load/load-scenario.ts';
 import { nameOfRun } from '../html/file-names.ts';
 import type { PlannedReports } from '../html/related-reports.ts';
 import { needsCallLog, unrecorded } from '../../explain/reruns/repeat-run.ts';
-import { sourceFor } from '../load/scenario-source.ts';
+import { sourceFor } from '../load/source-fields.ts';
 import { hasPrograms } from '../load/entry-points.ts';
 import { orAborted } from '../../sim/run/aborted-run.ts';
 import type { JobContext } from '../host/job-context.ts';

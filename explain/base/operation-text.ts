@@ -11,6 +11,9 @@ const READS: ReadonlySet<string> = new Set(['read', 'get']);
 /** Returns true if the operation is read-only. */
 export const isRead = (operation: Operation): boolean => operation.input === undefined || READS.has(operation.f);
 
+/** Returns true if a successful operation has a result to show. An empty one says something only about a read. */
+export const hasOutput = ({ f, output }: Operation): boolean => output !== undefined || READS.has(f);
+
 /** Formats the request: `write k1 = 895`, `read k1`, `cas k1 [1,2]`. */
 export function formatRequest({ f, key, input }: Operation): string {
   const object = key === '' ? f : `${f} ${key}`;
@@ -37,7 +40,7 @@ export const isUnanswered = ({ outcome, error }: Operation): boolean =>
 export function formatResponse(operation: Operation): string {
   switch (operation.outcome) {
     case 'ok':
-      return operation.output === undefined && !isRead(operation) ? 'acknowledged' : valueText(operation.output);
+      return hasOutput(operation) ? valueText(operation.output) : 'acknowledged';
     case 'fail':
       return `rejected${operation.error === undefined ? '' : `: ${errorText(operation.error)}`}`;
     case 'info':

@@ -61,7 +61,13 @@ const interruptedWrites: Rule = ({ events }, event) => {
   return [events.between(origin, last).findLast(isOwnWrite), last];
 };
 
-const RULES: readonly Rule[] = [lastRoleChange, conflictingChange, interleaving, interruptedWrites];
+/** A node that notes why it sends a message has explained what the receiver does. */
+const notedSender: Rule = ({ events }, event) => {
+  const sender = events.kind(event) === 'deliver' ? (events.eventOf[events.sending(event)] as number) : 0;
+  return sender > 0 && events.has(sender, 'note') && events.hasRareSentence(sender) ? [sender] : [];
+};
+
+const RULES: readonly Rule[] = [lastRoleChange, conflictingChange, interleaving, interruptedWrites, notedSender];
 
 export const causesOf = (analysis: Analysis, event: number): number[] =>
   RULES.flatMap((rule) => rule(analysis, event)).filter((cause): cause is number => cause !== undefined && cause > 0);

@@ -90,3 +90,22 @@ function changeText(analysis: Analysis, event: number, changes: readonly StateCh
   );
   return ` ${parts.join('; ')}${lengths.length === 2 ? ` (length ${lengths.join(' → ')})` : ''}`;
 }
+
+/** Names a number that a node keeps as it takes a role, although most others that take this role change it. */
+export function keptLines({ events, relevance, frequencies }: Analysis, event: number): string[] {
+  if (!events.isCustom(event) || !events.changesRole(event)) return [];
+  const isCounter = ({ path, after, isItem }: StateChange): boolean =>
+    !isItem && path.length === 1 && typeof after === 'number';
+  const countersOf = (one: number): unknown[] =>
+    events.changesOf(one).flatMap((change) => (isCounter(change) ? change.path : []));
+  const roleOf = (one: number): string =>
+    events.label(events.rowsOf(one).findLast((row) => events.isRoleChange(row)) ?? 0);
+  const alike = frequencies.eventsOfType(event).filter((other) => other !== event && roleOf(other) === roleOf(event));
+  const changed = alike.flatMap(countersOf);
+  const field = changed.find(
+    (one) => !countersOf(event).includes(one) && 2 * changed.filter((other) => other === one).length >= alike.length,
+  );
+  const isField = (change: StateChange): boolean => change.path[0] === field;
+  const kept = events.changesOf(relevance.writers.lastWhere(events.node(event), event, isField)).findLast(isField);
+  return kept !== undefined && isCounter(kept) ? [`${pathText(kept.path)} stays ${kept.after}`] : [];
+}

@@ -6,11 +6,12 @@ import type { StateRead, TraceData } from '../../sim/trace/trace.ts';
 import { counted } from '../base/quantity.ts';
 import { causalPast } from '../facts/causal-past.ts';
 import { pastEnds } from '../facts/past-ends.ts';
-import { pathText } from './change-text.ts';
+import { keptLines, pathText } from './change-text.ts';
 import { compactValue } from './compact-value.ts';
 import type { Draft, StepContext } from './context.ts';
 import { EventText, listed } from './event-text.ts';
 import { Events } from './events.ts';
+import { withFaultEffects } from './fault-effects.ts';
 import type { Site } from './fault-steps.ts';
 import { Frequencies } from './frequencies.ts';
 import { notableChanges, troubleOf, type Analysis } from './interest.ts';
@@ -18,7 +19,8 @@ import { Losses } from './losses.ts';
 import { quorumOf } from './quorum.ts';
 import { Relevance, TIE, type Focus } from './relevance.ts';
 import { canShow, Selection, type Choice } from './selection.ts';
-import { awaitedMessage, heldItems, lastProgress, repeatedExchanges } from './stuck.ts';
+import { followRequest, laterLosses } from './request-path.ts';
+import { awaitedMessage, healthyPeers, heldItems, lastProgress, readsOfLaggard, repeatedExchanges } from './stuck.ts';
 import { Subjects } from './subjects.ts';
 import { programNodes } from './symptom-steps.ts';
 import { witnessOperations } from '../facts/witness-operations.ts';
@@ -73,7 +75,9 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
   const eligible = eligibleEvents(context, analysis);
   for (const { operation, row } of described)
     if (operation !== undefined || row === context.loss?.row) eligible[events.eventOf[row] as number] = 0;
-  const choices = new Selection(analysis, {
+  const path = followRequest(context, analysis);
+  for (const event of [...path.bystanders, ...healthyPeers(analysis, readsOf(context, events))]) eligible[event] = 0;
+  const selected = new Selection(analysis, {
     eligible,
     // Without a fault, overload can have built up since the start.
     since: showsOnsets && inquiry.faultAt === undefined ? 0 : Math.min(firstAnchor, disturbedAt),
@@ -81,11 +85,16 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     showsOnsets,
     ends: showsOnsets ? [] : [...described.map(({ row }) => row).toReversed(), ...relevance.readWriters],
   }).choose(
-    requiredEvents(context, analysis, inquiry).filter(({ event }) => eligible[event] === 1),
+    [...requiredEvents(context, analysis, inquiry), ...path.required].filter(({ event }) => eligible[event] === 1),
     inquiry.most,
   );
-  const text = new EventText(analysis, new Set(choices.map(({ event }) => event)));
-  const steps = choices.map((choice): Draft => ({
+  const choices =
+    inquiry.faultAt === undefined || showsOnsets
+      ? selected
+      : withFaultEffects(context, analysis, { faultAt: inquiry.faultAt, eligible }, selected);
+  const all = [...choices, ...(context.loss ? laterLosses(analysis, context.loss) : [])];
+  const text = new EventText(analysis, new Set(all.map(({ event }) => event)));
+  const steps = all.map((choice): Draft => ({
     at: events.at(choice.event),
     kind: events.changesRole(choice.event) ? 'phase' : 'event',
     ...text.of(choice),
@@ -105,10 +114,7 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
       showsOnsets ? context.until : Infinity,
     ),
     sites: (tied.length > 0 ? tied : choices).map(siteOf),
-    values: valuesRead(
-      analysis,
-      focus.reads.flatMap((read) => rewound(events, read, context.until)),
-    ),
+    values: valuesRead(analysis, readsAtViolation(context, events)),
     handlers: new Map(
       choices
         .filter(({ event }) => events.isCustom(event) && events.kind(event) !== 'drop' && events.kind(event) !== 'boot')
@@ -140,6 +146,10 @@ function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets,
     isShown(violation) && changesState(violation) ? violation : events.between(0, violation + 1).findLast(isEffect);
   const single = [
     ...(changes.length <= SMALL_PAST ? changes : []),
+    ...events
+      .between(0, relevance.focus.last + 1)
+      .filter((event) => keptLines(analysis, event).length > 0)
+      .slice(-1),
     ...(isStuck || effect === undefined ? [] : [effect]),
     ...(decisive.some((event) => events.kind(event) === 'fault-begin') ? [] : decisive.filter(isShown).slice(0, 1)),
   ].map((event) => ({ event, repeats: [] }));
@@ -148,6 +158,18 @@ function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets,
     ? [...lastProgress(analysis), ...(loops.length > 0 ? [] : awaitedMessage(analysis)), ...heldItems(analysis)]
     : [];
   return [...loops, ...awaited, ...single].filter(({ event }) => isShown(event));
+}
+
+const readsOf = ({ verdict }: StepContext, { trace }: Events): readonly StateRead[] =>
+  trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [];
+
+/** An invariant is read in the violating event, and a later event of the same instant can change that state again. */
+function readsAtViolation(context: StepContext, events: Events): readonly StateRead[] {
+  const { verdict, until } = context;
+  const reads = readsOf(context, events);
+  if (verdict?.kind === 'always' && verdict.witness?.isFinalState !== true)
+    return reads.filter(({ node }) => !events.isOfDesign(events.phaseRows(node)[0] ?? 0));
+  return reads.flatMap((read) => rewound(events, read, until));
 }
 
 /** A liveness check reads the final state. Returns the read with its value at the time `at`, if that is known. */
@@ -165,12 +187,14 @@ function rewound(events: Events, read: StateRead, at: Micros): StateRead[] {
 
 /** Collects what the check used: its operations, the state that it read, and the values that it names. */
 function focusOf(
-  { result, verdict, acknowledged, until }: StepContext,
+  context: StepContext,
   events: Events,
   { witness, showsOnsets, latest }: Inquiry,
   described: readonly Draft[],
 ): { readonly subjects: Subjects; readonly focus: Focus } {
+  const { result, verdict, acknowledged, until } = context;
   const { trace } = events;
+  const reads = readsOf(context, events);
   const operations = acknowledged === undefined ? witnessOperations(verdict, result.operations) : [acknowledged];
   // Of many requests that exceed a limit together, the last is no more to blame than the others.
   const isCollective = !showsOnsets && operations.length > MOST_CITED && verdict?.witness?.edges === undefined;
@@ -188,7 +212,7 @@ function focusOf(
     last: showsOnsets || subjects.hasValues ? searched : countAtMost(trace.at, settled),
     cited,
     operations,
-    reads: trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [],
+    reads: verdict?.kind === 'eventually' ? readsOfLaggard(reads, result.faults) : reads,
     named: new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]),
   };
   return { subjects, focus };

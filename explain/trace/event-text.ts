@@ -5,9 +5,9 @@ import { groupBy } from '../../sim/base/collections.ts';
 import { untabbed } from '../base/printable.ts';
 import { possessive } from '../base/possessive.ts';
 import { counted, grouped, instant, length, window } from '../base/quantity.ts';
-import { changeLines, valueText } from './change-text.ts';
+import { changeLines, keptLines, valueText } from './change-text.ts';
 import type { Draft } from './context.ts';
-import { TROUBLE, type Analysis } from './interest.ts';
+import { INTEREST, TROUBLE, troubleOf, type Analysis } from './interest.ts';
 import { NODE_IS_DOWN } from './losses.ts';
 import { quorumAt, type Quorum } from './quorum.ts';
 import { TIE } from './relevance.ts';
@@ -63,8 +63,15 @@ export class EventText {
     const { event, repeats } = choice;
     const { events } = this.analysis;
     const acts = events.next[event] !== 0 || events.changesOf(event).length > 0;
-    const quorum = acts && repeats.length === 0 ? quorumAt(events, event) : undefined;
-    const lines = [...this.replies(quorum), ...this.notes(event), ...changeLines(this.analysis, event)];
+    // A late message that is no response matters by itself.
+    const isAlone = this.analysis.frequencies.isLate(event) && !events.isResponse(event);
+    const quorum = acts && repeats.length === 0 && !isAlone ? quorumAt(events, event) : undefined;
+    const lines = [
+      ...this.replies(quorum),
+      ...this.notes(event),
+      ...changeLines(this.analysis, event),
+      ...keptLines(this.analysis, event),
+    ];
     const effects = this.effects(event, lines.length === 0);
     const trigger =
       quorum === undefined || quorum.replies.length === 1 ? this.trigger(event) : this.gathering(event, quorum);
@@ -84,7 +91,10 @@ export class EventText {
     const errors = sends
       .filter((row) => events.isError(row) && events.kind(event) !== 'drop')
       .map((row) => `fails the ${this.failure(row)}`);
-    const own = [...this.sentences(event), ...this.phases(event)];
+    const sentences = this.sentences(event);
+    // A model's sentence says more than the name of its next phase, unless that is a change of leader.
+    const isSaid = sentences.length > 0 && events.isOfDesign(event) && troubleOf(events, event) < INTEREST.decisive;
+    const own = [...sentences, ...(isSaid ? [] : this.phases(event))];
     const [first, ...others] = own.length > 0 ? own : [...this.notes(event), ...errors.slice(0, 1)];
     const lost = events.lostSends(event);
     const targets = listed([...new Set(lost.map((row) => events.peer(row)))]);

@@ -25,6 +25,7 @@ export const UNUSUAL = 0.45;
 /** An object with more distinct keys is a table. */
 const MOST_FIELDS = 32;
 const NAME = /^[A-Za-z_]+$/;
+const WRITE = /"op":"\w+"/;
 const WORD = /^[A-Za-z _-]{1,24}$/;
 
 /** A change has one of these directions, or else the number of the word that it assigns. */
@@ -129,6 +130,15 @@ export class Frequencies {
     return changes.every((change) =>
       this.events.changesOf(other).some((own) => featureOf(other, own) === featureOf(event, change)),
     );
+  }
+
+  /** Names the kinds of the event's effects: its type, with the field and the direction of a change, or with a write. */
+  effectsOf(event: number): string[] {
+    const { events } = this;
+    const changes = events.changesOf(event).map((change) => this.changeFeature(this.fieldOf(event, change), change));
+    const writes = events.rowsOf(event).filter((row) => events.kind(row) === 'write');
+    const operations = writes.map((row) => this.labelOf(row) + (WRITE.exec(events.trace.detail[row] ?? '')?.[0] ?? ''));
+    return [...changes, ...operations].map((effect) => `${this.typeOf[event]} ${effect}`);
   }
 
   /** Returns the events of the same type, in order. */

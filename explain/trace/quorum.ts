@@ -1,4 +1,5 @@
 /** Finds the messages that a node had gathered from its peers when it acted, and the one whose value it used. */
+import { countAtMost } from '../../sim/base/binary-search.ts';
 import { valueAt } from '../../sim/base/collections.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
 import { memoize } from '../base/memoize.ts';
@@ -14,6 +15,9 @@ export interface Quorum {
   /** The reply whose own values the node stored or sent. Undefined if it used several different ones. */
   readonly winner: number | undefined;
 }
+
+/** An answer is punctual if it takes at most this many times as long as the first. */
+const PUNCTUAL = 10;
 
 /** Returns the parts of a value as text. A number occurs by chance, so it counts only with the name of its field. */
 function partsOf(value: unknown, field: unknown): string[] {
@@ -70,6 +74,13 @@ export function quorumAt(events: Events, event: number): Quorum | undefined {
   const answers = between.filter((row) => events.kind(row) === 'deliver' && requests.includes(events.requestOf(row)));
   const replies = answers.filter((row) => events.label(row) === events.label(event));
   for (const row of answers) asked.delete(events.peer(row));
+  // A node that handles each message by itself does not wait for the others, so a punctual one is not missing.
+  if (replies.length === 1 && !events.isResponse(event)) {
+    const sentAt = events.at(requests[0] as number);
+    const limit = countAtMost(events.trace.at, sentAt + PUNCTUAL * (events.at(event) - sentAt));
+    for (const row of events.between(event, limit + 1))
+      if (events.kind(row) === 'deliver' && requests.includes(events.requestOf(row))) asked.delete(events.peer(row));
+  }
   const parts = replies.map(
     (row) => new Set(partsOf(events.data(row), '').filter((part) => part !== events.peer(row))),
   );

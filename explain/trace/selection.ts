@@ -5,6 +5,7 @@
 import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { causesOf } from './causes.ts';
+import { keptLines } from './change-text.ts';
 import { UNUSUAL } from './frequencies.ts';
 import { INTEREST, interestOf, isDetail, notableChanges, troubleOf, type Analysis } from './interest.ts';
 import { provenanceOf, reasonsOf } from './provenance.ts';
@@ -222,7 +223,10 @@ export class Selection {
     if (events.kind(event) === 'boot' && !this.scope.showsOnsets) return [event];
     const isTied = this.isTied(event);
     const shown = events.isOfDesign(event) ? [] : notableChanges(this.analysis, event).slice(0, isTied ? 3 : 1);
-    const outline = events.outline(event);
+    const isLate = (row: number): boolean => frequencies.isLate(events.fate[row] as number);
+    const outlineOf = (one: number): string =>
+      [events.outline(one), events.rowsOf(one).some(isLate), ...keptLines(this.analysis, one)].join();
+    const outline = outlineOf(event);
     const isSame = (other: number): boolean =>
       frequencies.pattern(other) === frequencies.pattern(event) && this.valuesOf(other) === this.valuesOf(event);
     // The first repetition of an effect can be the other side of a conflict, so it may get a step of its own.
@@ -247,7 +251,7 @@ export class Selection {
             this.isTied(other) === isTied &&
             isSame(other) &&
             canFold(other) &&
-            events.outline(other) === outline &&
+            outlineOf(other) === outline &&
             frequencies.changesAlike(other, event, shown)),
       );
   }

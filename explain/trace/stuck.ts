@@ -1,16 +1,48 @@
 /** Explains a liveness violation by what the watched nodes keep repeating, or by what they are still waiting for. */
 import { appendTo, valueAt } from '../../sim/base/collections.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
+import { isSameData } from '../../sim/base/same-data.ts';
+import { truncate } from '../../sim/base/text.ts';
 import type { Micros } from '../../sim/base/time.ts';
-import type { StateChange } from '../../sim/trace/state-changes.ts';
+import type { FaultOutcome } from '../../sim/run/result.ts';
+import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
+import type { StateRead } from '../../sim/trace/trace.ts';
 import { pathText } from './change-text.ts';
 import type { Events } from './events.ts';
 import type { Analysis } from './interest.ts';
 import type { Choice } from './selection.ts';
+import { overlaps } from './writers.ts';
 
 const MOST_EXCHANGES = 3;
 const LEAST_REPEATS = 3;
 const MOST_AWAITED = 2;
+const ITEM_WIDTH = 48;
+
+/**
+ * A check of all nodes stops at the first one that fails it. If it read one field of each, and only the last value differs,
+ * that node is to blame. Of two nodes, it must also be the only one that a fault has affected.
+ */
+export function readsOfLaggard(reads: readonly StateRead[], faults: readonly FaultOutcome[]): readonly StateRead[] {
+  const [last, ...others] = reads.toReversed();
+  if (last === undefined || others.length === 0) return reads;
+  const isAffected = ({ node }: StateRead): boolean => faults.some(({ nodes }) => nodes.includes(node));
+  const isPeer = ({ node, path, value }: StateRead): boolean =>
+    node !== last.node && isSameData(path, last.path) && isSameData(value, others[0]?.value);
+  const isOdd = others.every(isPeer) && !isSameData(last.value, others[0]?.value);
+  return isOdd && (others.length > 1 || (isAffected(last) && !others.some(isAffected))) ? [last] : reads;
+}
+
+/** Returns the events of the nodes that `readsOfLaggard` has cleared, if they never exchange a message with the laggard. */
+export function healthyPeers({ events, relevance: { focus } }: Analysis, reads: readonly StateRead[]): number[] {
+  if (focus.reads.length === reads.length) return [];
+  const laggard = focus.reads[0]?.node;
+  const healthy = new Set(reads.map(({ node }) => node).filter((node) => node !== laggard));
+  for (const { node, peer } of events.reader.of('deliver', 'drop')) {
+    if (node === laggard) healthy.delete(peer);
+    if (peer === laggard) healthy.delete(node);
+  }
+  return events.all.filter((event) => healthy.has(events.node(event)) || healthy.has(events.peer(event)));
+}
 
 /** Returns the nodes that the witness names or whose state the check read. */
 function watchedNodes({ events, relevance: { focus } }: Analysis): string[] {
@@ -44,7 +76,8 @@ export function repeatedExchanges(
   for (const event of events.between(0, relevance.focus.last + 1)) {
     const ends = [events.node(event), events.peer(event)];
     const isAttempt = events.kind(event) === 'deliver' ? !events.isResponse(event) : events.kind(event) === 'timeout';
-    if (!isAttempt || !ends.some((node) => watched.has(node)) || !canShow(event)) continue;
+    if (!isAttempt || analysis.frequencies.isLate(event) || !ends.some((node) => watched.has(node)) || !canShow(event))
+      continue;
     if (events.at(event) < faultAt) usual.add(outcomeOf(events, event));
     else if (events.at(event) >= since) appendTo(groups, ends.join() + outcomeOf(events, event), event);
   }
@@ -100,33 +133,51 @@ export function awaitedMessage(analysis: Analysis): Choice[] {
     .map((event) => ({ event, repeats: [], remark: 'no further such message arrives by the deadline' }));
 }
 
-const itemName = ({ isItem, path, before, after }: StateChange): string =>
-  isItem ? canonicalJson(after ?? before) : String(path.at(-1));
+interface Container {
+  readonly path: StatePath;
+  /** Whether it is a list or a set. A table names its items by their keys. */
+  readonly hasItems: boolean;
+  removed: number;
+  /** The event that added each item, the oldest first. */
+  readonly held: Map<string, number>;
+}
+
+/** Returns true if a change replaces the container, or changes an item in place so that its name is no longer known. */
+const replaces = ({ isItem, path }: StateChange, container: Container): boolean =>
+  overlaps(path, container.path) &&
+  (isItem
+    ? path.length !== container.path.length && container.hasItems
+    : container.hasItems || path.length <= container.path.length);
+
+function containersOf({ events, relevance }: Analysis): Container[] {
+  const byNode = new Map<string, Map<string, Container>>();
+  for (const event of events.between(0, relevance.focus.last + 1))
+    for (const change of events.isOnClient(event) ? [] : events.changesOf(event)) {
+      const own = valueAt(byNode, events.node(event), () => new Map<string, Container>());
+      for (const container of own.values()) if (replaces(change, container)) container.held.clear();
+      const hasItems = change.isItem === true;
+      const path = hasItems ? change.path : change.path.slice(0, -1);
+      const isReplacement = change.before !== undefined && change.after !== undefined;
+      if (path.length === 0 || (isReplacement && !hasItems) || !events.matters(event, change)) continue;
+      const container = valueAt(own, pathText(path), () => ({ path, hasItems, removed: 0, held: new Map() }));
+      const nameOf = (value: unknown): string => (hasItems ? canonicalJson(value) : String(change.path.at(-1)));
+      if (change.before !== undefined && container.held.delete(nameOf(change.before)) && events.kind(event) !== 'boot')
+        container.removed++;
+      if (change.after !== undefined) container.held.set(nameOf(change.after), event);
+    }
+  return [...byNode.values()].flatMap((own) => [...own.values()]);
+}
 
 /** Returns the events that added the oldest items, such as locks or waiting requests, to containers that normally drain. */
 export function heldItems(analysis: Analysis): Choice[] {
-  const { events, relevance } = analysis;
-  const containers = new Map<string, { name: string; removed: number; held: Map<string, number> }>();
-  for (const event of events.between(0, relevance.focus.last + 1))
-    for (const change of events.isOnClient(event) ? [] : events.changesOf(event)) {
-      if ((change.before !== undefined && change.after !== undefined) || !events.matters(event, change)) continue;
-      const name = pathText(change.isItem ? change.path : change.path.slice(0, -1));
-      const container = valueAt(containers, `${events.node(event)} ${name}`, () => ({
-        name,
-        removed: 0,
-        held: new Map(),
-      }));
-      if (change.after !== undefined) container.held.set(itemName(change), event);
-      else if (container.held.delete(itemName(change)) && events.kind(event) !== 'boot') container.removed++;
-    }
-  return [...containers.values()]
+  return containersOf(analysis)
     .filter(({ removed, held }) => held.size > 0 && held.size <= removed)
-    .map(({ name, held: [oldest] }) => ({
+    .map(({ path, held: [oldest] }) => ({
       event: oldest?.[1] ?? 0,
       repeats: [],
-      remark: `${name} still has this item at the deadline`,
+      remark: `${pathText(path)} still has ${truncate(oldest?.[0] ?? '', ITEM_WIDTH)} at the deadline`,
     }))
-    .filter(({ event }) => !events.isOfDesign(event))
+    .filter(({ event }) => !analysis.events.isOfDesign(event))
     .toSorted((a, b) => a.event - b.event)
     .slice(0, MOST_AWAITED);
 }

@@ -5,7 +5,14 @@ import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { possessive } from '../base/possessive.ts';
 import { counted, withUnits } from '../base/quantity.ts';
-import { describeRequest, formatResponse, hasResponse, isRead, isUnanswered } from '../base/operation-text.ts';
+import {
+  describeRequest,
+  formatResponse,
+  hasOutput,
+  hasResponse,
+  isRead,
+  isUnanswered,
+} from '../base/operation-text.ts';
 import { witnessOperations } from '../facts/witness-operations.ts';
 import { rowOn, type Draft, type StepContext } from './context.ts';
 
@@ -82,8 +89,10 @@ function operationStep({ reader, until }: StepContext, op: Operation): Draft {
 function answeredText(op: Operation): string {
   const by = op.node === undefined || isUnanswered(op) ? '' : ` from ${op.node}`;
   if (op.outcome === 'fail') return `${possessive(clientText(op))} ${describeRequest(op)} is ${formatResponse(op)}`;
-  if (isRead(op) || op.outcome === 'info' || op.output !== undefined)
+  if (hasOutput(op) || op.outcome === 'info')
     return `${clientText(op)} gets ${formatResponse(op)} for ${describeRequest(op)}${by}`;
+  if (op.input === undefined)
+    return `${possessive(clientText(op))} ${describeRequest(op)} succeeds${op.node === undefined ? '' : ` at ${op.node}`}`;
   return op.node === undefined
     ? `${possessive(clientText(op))} ${describeRequest(op)} is acknowledged`
     : `${op.node} acknowledges ${describeRequest(op)} to ${clientText(op)}`;

@@ -290,6 +290,8 @@ function rateOutliers(options: SuccessRate) {
 
 /** Validated active health check options. */
 export interface ActiveRules {
+  /** The number of failed checks in a row after which a backend is down. */
+  readonly down: number;
   readonly interval: Micros;
   readonly timeout: Micros;
   readonly message: string;
@@ -311,6 +313,7 @@ export function activeRules(options: ActiveHealth): ActiveRules {
   if (typeof endsEjection !== 'boolean')
     throw new ConfigError('balancer.active.endsEjection', endsEjection, 'true or false');
   return {
+    down,
     interval,
     timeout,
     message: options.message ?? 'health',

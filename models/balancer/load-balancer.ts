@@ -427,7 +427,13 @@ class BalancerBehaviour<P, S> {
     ctx.count('probes');
     ctx.update((state) => {
       const backend = state.backends[index] as BackendState;
-      if (!active.probed(backend, healthy, ctx.clock.monotonic)) return;
+      if (!active.probed(backend, healthy, ctx.clock.monotonic)) {
+        if (backend.up && !healthy)
+          ctx.narrator?.say(
+            `has seen ${backend.contrary} of ${active.down} failed checks of ${backend.id}, which stays in use`,
+          );
+        return;
+      }
       state.down += healthy ? -1 : 1;
       ctx.note(`${backend.id} is ${healthy ? 'up' : 'down'}`);
     });

@@ -1,6 +1,6 @@
 /** The closed loop of a single user: pause, perform one operation, and repeat. */
 import type { Context, Flow, Sampler } from '../../sim/index.ts';
-import type { ClientPlan, KeptOperation } from '../../sim/world/kept-operations.ts';
+import type { ClientPlan, KeptOperation } from '../../sim/internal.ts';
 
 export interface Pace {
   /** The think time before each operation. */

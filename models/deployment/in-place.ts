@@ -111,7 +111,7 @@ export class InPlace {
 
   /** Retries a deployment until it succeeds, so a server that is down gets it after recovering. */
   private *deploy(server: NodeRef<DeployProtocol>, version: string, ctx: RolloutContext): Flow {
-    ctx.narrator?.say(`deploys version ${version} to ${server.id}`);
+    ctx.narrator?.say(version === this.from ? `rolls ${server.id} back` : `starts to update ${server.id}`);
     checkKnown(yield* retryUntilResponse(ctx, server, 'deploy', { version }, PAUSE), version, server);
   }
 

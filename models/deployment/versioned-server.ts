@@ -295,6 +295,7 @@ class VersionedServerBehaviour {
 
   /** Stops the current version and starts `version`, if any. */
   begin(state: VersionedServerState, version: string, ctx: ServerContext): void {
+    if (state.isReady) ctx.narrator?.say(this.drain > 0 ? 'stops after its drain' : 'stops without a drain');
     Object.assign(state, { version, isReady: false, served: 0, failed: 0 });
     this.announce(version, ctx);
     if (this.grace !== undefined) ctx.signal(STOPPED);
@@ -321,11 +322,13 @@ class VersionedServerBehaviour {
     if ((next ?? present) === version) return;
     if (isReady && this.drain > 0) {
       if (next === undefined) ctx.setTimer('leave', this.drain);
+      ctx.narrator?.say(`starts its drain of ${durationText(this.drain)}`);
       ctx.update((state) => void (state.next = version));
     } else ctx.update((state) => this.begin(state, version, ctx));
   }
 
-  noteReadiness({ isReady, version }: VersionedServerState, ctx: Pick<Context, 'note'>): void {
+  noteReadiness({ isReady, version }: VersionedServerState, ctx: Pick<Context, 'note' | 'narrator'>): void {
+    if (isReady && this.warmUp === undefined) ctx.narrator?.say('is ready');
     if (!isReady) ctx.note(`version ${version} has started, but does not become ready`);
     else if (this.warmUp !== undefined)
       ctx.note(`starts cold: up to ${this.warmUp.factor} times slower for ${durationText(this.warmUp.for)}`);

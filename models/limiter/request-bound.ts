@@ -68,6 +68,10 @@ interface Breach {
   readonly operations: readonly Operation[];
 }
 
+/** Formats a measured time with three significant digits. */
+const spanText = (t: number): string =>
+  t >= 1_000_000 ? `${Number((t / 1_000_000).toPrecision(3))} s` : `${Number((t / 1_000).toPrecision(3))} ms`;
+
 /** Creates a check that a rate limiter admits no more requests per key than a bound allows, in any time interval. */
 export function requestsWithin(bound: RequestBound, options: RequestBoundOptions = {}): Check {
   checkOptions(options, REQUEST_BOUND_OPTIONS, 'requestsWithin');
@@ -81,7 +85,7 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
     const { key, from, to, operations } = breach;
     const sentence =
       `${operations.length} requests${key === '' ? '' : ` for ${key}`} were admitted${byNodes(operations)} between ${instantText(from)} and ` +
-      `${instantText(to)}; ${bound.most(to - from)} are allowed in ${durationText(to - from)} (${bound.text})`;
+      `${instantText(to)}; ${bound.most(to - from)} are allowed in ${spanText(to - from)} (${bound.text})`;
     const ids = operations.map(({ id }) => id).toSorted((a, b) => a - b);
     const facts = { key, from, to, letThrough: ids.length, allowed: bound.most(to - from) };
     return violated(sentence, { at: to, since: from, operations: ids, mandatory: ids, facts });

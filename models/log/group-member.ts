@@ -1,5 +1,14 @@
 /** The client side of a consumer group: joining, heartbeats, reading the assigned partitions and committing offsets. */
-import { CallError, byName, s, type Context, type Flow, type Micros, type Sampler } from '../../sim/index.ts';
+import {
+  CallError,
+  byName,
+  durationText,
+  s,
+  type Context,
+  type Flow,
+  type Micros,
+  type Sampler,
+} from '../../sim/index.ts';
 import { sentKeyOf } from '../storage/without-deduplication.ts';
 import type { LogRecord } from './log-record.ts';
 import { succeeds } from '../base/attempt.ts';
@@ -121,6 +130,10 @@ function* heartbeat(settings: MemberSettings, ctx: ConsumerContext): Flow<Standi
   );
   if (stuck !== undefined) {
     ctx.note(`leaves ${settings.group}: processing ${stuck[0]} exceeded its poll interval`);
+    ctx.narrator?.say(
+      `exceeds its max poll interval of ${durationText(maxPollInterval)} on ${stuck[0]}, and leaves its group`,
+    );
+    ctx.count('poll-intervals.exceeded');
     ctx.send(coordinator, 'leave', own);
     return 'gone';
   }

@@ -49,3 +49,6 @@ export interface GridCell {
   /** The worst failure that it triggers: its number from 1, and the place of the example. */
   readonly failure?: { readonly number: number } & Pick<FailureLink, 'id' | 'page'>;
 }
+
+/** Returns whether a check has held, but had no verdict in most schedules. */
+export const isRarelyDecided = ({ held, undecided }: CheckRow): boolean => held > 0 && undecided > held;

@@ -3,7 +3,7 @@ import { counted, grouped } from '../../explain/base/quantity.ts';
 import { framedTable, numeric } from '../base/html-table.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { statusMark } from '../html/status-mark.ts';
-import type { CheckRow, FailureLink, GridCell, Overview } from '../model/overview.ts';
+import { isRarelyDecided, type CheckRow, type FailureLink, type GridCell, type Overview } from '../model/overview.ts';
 
 /** Only files in the same folder as the report are linked. */
 export const LOCAL_FILE = /^[\w.%-]+$/;
@@ -11,11 +11,11 @@ export const LOCAL_FILE = /^[\w.%-]+$/;
 const urlOf = ({ id, page = '' }: Pick<FailureLink, 'id' | 'page'>): string =>
   LOCAL_FILE.test(page) ? page : `#${id}`;
 
-function checkMarkup(
-  { check, status, held, violated, undecided, routes, reached }: CheckRow,
-  isPartial: boolean,
-): Markup {
-  const isOpen = status === 'held' && isPartial && held > 0;
+function checkMarkup(row: CheckRow, isPartial: boolean): Markup {
+  const { check, status, held, violated, undecided, routes, reached } = row;
+  let caveat: string | undefined = status === 'accepted' ? status : undefined;
+  if (status === 'held' && held > 0 && isPartial) caveat = 'held so far';
+  if (status === 'held' && isRarelyDecided(row)) caveat = 'rarely decided';
   let remark = reached === undefined ? undefined : `reached in ${grouped(reached)}`;
   if (routes !== undefined && held + violated === 0) remark = `experiments on ${counted(routes, 'route')}`;
   const counts =
@@ -25,7 +25,7 @@ function checkMarkup(
   return html`<tr>
     <th scope="row">${isolated(check)}</th>
     <td>
-      ${status === 'accepted' || isOpen ? html`<span class="mark undecided">${isOpen ? 'held so far' : status}</span>` : statusMark(status)}
+      ${status === 'accepted' || caveat ? html`<span class="mark undecided">${caveat}</span>` : statusMark(status)}
     </td>
     ${counts}
   </tr>`;
@@ -41,7 +41,7 @@ const failureMarkup = (failure: FailureLink): Markup =>
 const LEGEND: Readonly<Record<GridCell['state'], readonly [string, string]>> = {
   failed: ['✗ #n', 'part of a trigger of failure n'],
   held: ['✓ n', 'held in n schedules, failed in none'],
-  mixed: ['✓n ✗m', 'held in n and failed in m, perhaps through other faults'],
+  mixed: ['n/m', 'held in n of m schedules; no failure is known to need it'],
   undecided: ['?', 'no failure, but a check had no verdict'],
   untried: ['○', 'not tried, or had no effect'],
   excluded: ['–', 'excluded'],
@@ -49,7 +49,8 @@ const LEGEND: Readonly<Record<GridCell['state'], readonly [string, string]>> = {
 
 function cellMarkup({ state, runs, held, failed, failure }: GridCell, place: string): Markup {
   const [sample, meaning] = LEGEND[state];
-  const title = `${place}: ${runs > 0 ? `of ${counted(runs, 'schedule')}, ${held} held and ${failed} failed` : meaning}`;
+  const counts = `of ${counted(runs, 'schedule')}, ${held} held, ${failed} failed and ${runs - held - failed} gave no verdict on it`;
+  const title = `${place}: ${runs > 0 ? counts : meaning}`;
   if (failure !== undefined) {
     const label = `${place} triggers failure ${failure.number}`;
     return html`<td class="is-failed">
@@ -57,7 +58,7 @@ function cellMarkup({ state, runs, held, failed, failure }: GridCell, place: str
     </td>`;
   }
   const text =
-    state === 'held' ? `✓ ${grouped(held)}` : state === 'mixed' ? `${held > 0 ? `✓${held} ` : ''}✗${failed}` : sample;
+    state === 'held' ? `✓ ${grouped(held)}` : state === 'mixed' ? `${grouped(held)}/${grouped(runs)}` : sample;
   return html`<td class="is-${state}" title="${title}">${text}</td>`;
 }
 

@@ -1,6 +1,6 @@
 /** The failures that the report of a search presents, each with its example and its triggers. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { failureGroups, isSloMiss, type FailureGroup } from '../../sim/search/results/groups.ts';
+import { failureGroups, isRough, isSloMiss, type FailureGroup } from '../../sim/search/results/groups.ts';
 import type { FaultTarget } from '../../sim/search/trials/fault-places.ts';
 import { headingText, whenText } from './finding-text.ts';
 import type { FindingEntry } from './search-entry.ts';
@@ -46,11 +46,6 @@ function triggersOf(entry: FindingEntry): readonly Row[] {
     const isOwn = property === finding.property && JSON.stringify(schedule) === JSON.stringify(finding.schedule);
     const timed = schedule.map((fault, k) => `${texts[k] ?? String(fault['kind'])} ${whenText({ fault })}`);
     const faults = timed.join('; ') || 'no fault';
-    const isRough =
-      isOwn &&
-      schedule.length > 1 &&
-      finding.minimising.ended !== 'done' &&
-      !finding.necessity.every(({ without }) => without === 'passes' || without === 'other failure');
     const command = isOwn ? replayCommand : (triggerCommands[i] ?? `seed ${seed}`);
     return {
       name: patterns.join(' + ') || faults,
@@ -60,7 +55,7 @@ function triggersOf(entry: FindingEntry): readonly Row[] {
       when: [...(schedule.length > 1 ? [] : schedule).map((fault) => whenText({ fault })), `seed ${seed}`].join(', '),
       targets,
       checks: [property],
-      isRough,
+      isRough: isOwn && isRough(finding),
       entry,
       isOwn,
       command,
@@ -93,7 +88,7 @@ export function groupEntries(all: readonly FindingEntry[]): readonly GroupEntry[
       ...(alike[0] as Row),
       id: `${id}-${k + 1}`,
       checks: checksOf(rows).filter((check) => alike.some((row) => violates(row, check))),
-      targets: alike.flatMap(({ targets, isRough }) => (isRough ? [] : targets)),
+      targets: alike.flatMap((row) => (row.isRough ? [] : row.targets)),
     }));
     const heading = headings[i] as string;
     const isAmbiguous = headings.indexOf(heading) !== headings.lastIndexOf(heading) && example.experiment === undefined;

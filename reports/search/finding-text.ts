@@ -102,7 +102,7 @@ function effortText({ ended, runs, steps = {}, budget, onlyRemoves }: Finding['m
     );
   if (budget === undefined ? runs <= BESIDE : budget === 0) return undefined;
   const size = budget === undefined ? '' : ` of ${budget}`;
-  return `shrinking used up its budget${size} (${counted(runs, 'run')}, including verification): ${caveat}`;
+  return `shrinking used up its budget${size} (${counted(runs, 'run')}, including verification; --budget sets it): ${caveat}`;
 }
 
 /** Formats the counts of verdicts: `20 schedules: 11 held, 9 violated`. */
@@ -116,7 +116,7 @@ export function countsText({ summary, extent }: Pick<SearchEntry, 'summary' | 'e
     unjudged > 0 ? `${unjudged} not evaluated` : '',
     broke > 0 ? `${broke} ended with an error` : '',
   ].filter((part) => part !== '');
-  const counts = `${extentText(schedules, extent)}${summary.stoppedEarly ? ', stopped early' : ''}: ${parts.join(', ') || (summary.experiments ? 'none ran' : 'nothing ran')}`;
+  const counts = `${extentText(schedules, extent)}${summary.stoppedEarly && !extent?.interrupted ? ', stopped early' : ''}: ${parts.join(', ') || (summary.experiments ? 'none ran' : 'nothing ran')}`;
   const { experiments } = summary;
   if (experiments?.writes?.length || experiments?.isUndecided) return `${counts}; ${writesTestedText(experiments)}`;
   return withWritesReached(counts, summary.coverage.sessions);

@@ -1,7 +1,8 @@
 /** The table that says where the simulations of a search went. */
 import { grouped } from '../../explain/base/quantity.ts';
+import { sum } from '../../sim/base/collections.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
-import { RUN_PURPOSES, totalOf, type RunPurpose } from '../../sim/search/trials/run-counter.ts';
+import type { RunPurpose } from '../../sim/search/trials/run-counter.ts';
 import { plainSection, tableBlock, type Section } from '../model/report.ts';
 
 const MEANINGS: Readonly<Record<RunPurpose, string>> = {
@@ -20,11 +21,12 @@ const MEANINGS: Readonly<Record<RunPurpose, string>> = {
 };
 
 export function runSection({ runsByPurpose = {} }: SearchSummary): Section {
-  const rows = RUN_PURPOSES.flatMap((purpose) => {
-    const { runs = 0, events = 0 } = runsByPurpose[purpose] ?? {};
-    return runs === 0 ? [] : [[purpose, grouped(runs), grouped(events), MEANINGS[purpose]]];
+  const rows = Object.entries(MEANINGS).flatMap(([purpose, meaning]) => {
+    const { runs = 0, events = 0 } = runsByPurpose[purpose as RunPurpose] ?? {};
+    return runs === 0 ? [] : [[purpose, grouped(runs), grouped(events), meaning]];
   });
-  const total = totalOf(runsByPurpose);
-  if (rows.length > 0) rows.push(['total', grouped(total.runs), grouped(total.events), '']);
+  const total = (field: 'runs' | 'events'): string =>
+    grouped(sum(Object.values(runsByPurpose).map((row) => row[field])));
+  if (rows.length > 0) rows.push(['total', total('runs'), total('events'), '']);
   return plainSection('Runs', tableBlock(['purpose', 'runs', 'events', 'used for'], rows));
 }

@@ -56,7 +56,7 @@ function failureAt(component: string, family: FaultFamily, groups: readonly Grou
 }
 
 function gridOf(
-  { coverage, componentReach }: SearchSummary,
+  { coverage, componentReach, componentLabels }: SearchSummary,
   groups: readonly GroupEntry[],
 ): Pick<Overview, 'components' | 'grid'> {
   const reach = byName(componentReach);
@@ -77,11 +77,15 @@ function gridOf(
     family: faultNoun(family),
     cells: components.map((component) => cellAt(component, family)),
   }));
-  return { components, grid: grid.filter(({ cells }) => cells.some(({ state }) => state !== 'excluded')) };
+  const labels = byName(componentLabels);
+  return {
+    components: components.map((name) => labels[name] ?? name),
+    grid: grid.filter(({ cells }) => cells.some(({ state }) => state !== 'excluded')),
+  };
 }
 
 export const searchOverview = (entry: SearchEntry, groups: readonly GroupEntry[]): Overview => ({
-  question: entry.summary.question,
+  question: 'Do the checks hold under generated faults?',
   totals: [
     countsText(entry),
     ...(entry.summary.experiments

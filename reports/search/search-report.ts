@@ -144,16 +144,14 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
   return experimentCounts(summary).map((title) => ({ kind: 'totals', title, remarks: [], blocks }));
 }
 
-/** Says in one line what a search has left out. Returns no line if it has left out nothing. */
+/** Says briefly what a search has left out, apart from the faults that its scenario excludes. */
 function untestedLine(summary: SearchSummary): readonly string[] {
   const kinds = Object.entries({
     'crashes of the role client': summary.restrictions?.sparesClients ? ['client'] : [],
     'faults unlike those of the repros': summary.from ?? [],
-    'some faults': gapLine(summary),
-    'excluded faults': excludedFaults(summary),
     'checks in some schedules': [...notEvaluatedTexts(summary), ...(summary.coverage.reasons ?? [])],
   }).flatMap(([kind, { length }]) => (length === 0 ? [] : kind));
-  return kinds.length === 0 ? [] : [`${kinds.join(', ')}; see the search report`];
+  return [...(kinds.length === 0 ? [] : [`${kinds.join(', ')}; see the search report`]), ...gapLine(summary)];
 }
 
 /** Says which checks of a failed search were violated and which were not, and how to continue after an early stop. */
@@ -171,14 +169,12 @@ function failureBlocks(
   const withoutVerdict = checks.filter(({ status }) => status === 'undecided').map(({ check }) => check);
   const advice = [
     `the last ${last} showed no new kind of failure${skipped}`,
-    `for everything, repeat the command with the same --seed and --schedules ${extent?.planned ?? 'N'}`,
+    `for everything, repeat the command with the same --seed and --resume, or --schedules ${extent?.planned ?? 'N'}`,
   ];
   return [
-    joinedBlock('violated', [...textsOf('violated'), ...knownRemarks(summary)]),
-    listBlock(
-      summary.schedules === extent?.planned ? 'held' : 'held so far',
-      textsOf('held').join(', ') || (stoppedEarly && 'no check'),
-    ),
+    joinedBlock('violated', textsOf('violated')),
+    joinedBlock('note', knownRemarks(summary)),
+    joinedBlock(summary.schedules === extent?.planned ? 'held' : 'held so far', textsOf('held')),
     joinedBlock('no verdict yet', stoppedEarly ? withoutVerdict : []),
     listBlock('stopped early', stoppedEarly && advice),
   ];

@@ -85,6 +85,7 @@ export function summariseComponents(
     const lookups = metrics.total(nodes, 'hits', 'misses');
     const attemptsPerCall = metrics.attemptsPerCall(nodes);
     const jobs = nodes.flatMap((node) => jobsByNode.get(node) ?? []);
+    const exceededPollIntervals = metrics.total(nodes, 'poll-intervals.exceeded');
     const rejected = rejectionsOf(nodes, role, metrics);
     const rollout = role === 'rollout' ? rolloutOf(all[0] as string, result) : undefined;
     const consumes =
@@ -100,6 +101,7 @@ export function summariseComponents(
       ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
       ...(rejected === undefined ? {} : { rejected }),
       ...(jobs.length === 0 ? {} : { jobs: countOutcomes(jobs) }),
+      ...(exceededPollIntervals > 0 && { exceededPollIntervals }),
       ...(consumes === undefined ? {} : { consumes }),
       ...lifecycleOf(nodes, controllersOf(result, name), run),
       ...(rollout === undefined ? {} : { rollout }),

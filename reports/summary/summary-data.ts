@@ -168,6 +168,8 @@ export interface ComponentSummary {
   readonly rejected?: { readonly limit: string; readonly count: number };
   /** Background jobs, which are not user requests. */
   readonly jobs?: OutcomeCounts;
+  /** The number of times that a member left its consumer group, because a job outlasted its poll interval. */
+  readonly exceededPollIntervals?: number;
   /** The queue from which it takes its jobs. */
   readonly consumes?: string;
   readonly kills?: KillSummary;

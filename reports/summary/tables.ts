@@ -247,6 +247,7 @@ function componentNotes({
   queue,
   rejected,
   jobs,
+  exceededPollIntervals: exceeded = 0,
 }: ComponentSummary): readonly string[] {
   const notes: string[] = [];
   if (busiest !== undefined && busiest.utilisation - utilisation >= IMBALANCE)
@@ -259,6 +260,11 @@ function componentNotes({
     notes.push(
       `${counted(jobs.total, 'background job')}${jobs.ok < jobs.total ? `: ${outcomeText(jobs)}` : ', all ok'}`,
     );
+  if (exceeded > 0) {
+    const isStuck = exceeded >= (jobs?.total ?? 0) && (queue?.waitingAtEnd ?? 0) > 0;
+    const left = `members exceeded max poll interval ${counted(exceeded, 'time')}, and lost their partitions`;
+    notes.push(isStuck ? `the group is stuck: ${left}` : left);
+  }
   if (queue !== undefined && queue.waitingAtEnd > 0) {
     const oldest = queue.oldestAgeUs === undefined ? '' : `, the oldest for ${duration(queue.oldestAgeUs)}`;
     notes.push(`${grouped(queue.waitingAtEnd)} still waiting at the end${oldest}`);

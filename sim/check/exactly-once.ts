@@ -133,7 +133,7 @@ function balance(
   ): Fault | undefined => op && { kind, sentence: sentence(op), at: op.invokedAt, operations: [op.id] };
   const fault =
     about('twice', twice[0], (op) => {
-      const ended = op.outcome === 'ok' ? 'received one acknowledgement' : `saw the outcome "${op.outcome}"`;
+      const ended = endOf(op);
       const more = twice.length === 1 ? '' : `; ${twice.length} operations took effect more than once`;
       return `${f} ${idOf(op)} took effect ${counts.get(idOf(op))} times: ${clientText(op)} ${ended}${more}`;
     }) ??
@@ -153,4 +153,12 @@ function balance(
         });
   const ok = operations.filter((op) => op.outcome === 'ok').length;
   return { asked: operations.length, ok, done, twice: twice.length, pending: open.length - missing.length, fault };
+}
+
+/** Says what the client of an operation saw. */
+function endOf({ outcome, error }: Operation): string {
+  if (outcome === 'ok') return 'received one acknowledgement';
+  if (outcome === 'fail') return 'was told that it had failed';
+  if (outcome === 'pending') return 'was still waiting';
+  return error === 'timeout' ? 'timed out' : 'did not learn the outcome';
 }

@@ -179,6 +179,7 @@ export function evaluatedPilotRun(
         audits,
         params: options.params,
         isBaseline: false,
+        hasOwnFaults: () => false,
       });
       verdicts = { faults, result };
     };

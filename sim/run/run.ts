@@ -36,6 +36,7 @@ import { HistoryReaders } from './history-readers.ts';
 import { readParams } from './params.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
 import type { Streams } from '../random/seed-key.ts';
+import { originOf } from './own-faults.ts';
 import { lessonOf } from './scenario-labels.ts';
 import { holds, type Scenario } from './scenario.ts';
 import { sessionsIn } from './session-summary.ts';
@@ -253,7 +254,7 @@ function simulate(scenario: Scenario, world: World, options: RunOptions, setup: 
   if (known === undefined && planned.some(isStatedByStep)) return { stated: planned };
   // A director serves only one run.
   if (directed === undefined) setup.log = beginActionLog(scenario, world, planned.length > 0);
-  const isBaseline = options.faults?.length === 0 && (options.baseline ?? ownFaults().length > 0);
+  const origin = originOf(planned, options, ownFaults);
   const injector = new Injector(world, injectable(planned));
   const healed = healedAt(planned, end);
   const declared = validateChecks(
@@ -282,7 +283,7 @@ function simulate(scenario: Scenario, world: World, options: RunOptions, setup: 
     withholds: options.operations !== undefined,
   });
   const order = directed?.order;
-  const played = { params, planned, injector, healed, recovery, readers, isBaseline, engine, order, trace };
+  const played = { params, planned, injector, healed, recovery, readers, ...origin, engine, order, trace };
   const ended = { ...played, audits, declared, checks, board, known };
   if (thrown === undefined) return evaluate(scenario, world, options, ended);
   if (!world.isScreening)
@@ -371,6 +372,7 @@ interface Finished {
   readonly readers: HistoryReaders;
   readonly board: CheckRunner;
   readonly isBaseline: boolean;
+  readonly hasOwnFaults: () => boolean;
   /** Set if an exception has interrupted the last event, so that states can be inconsistent. */
   readonly isAborted?: boolean;
   readonly notApplicable: NonNullable<RunResult['notApplicable']>;
@@ -403,7 +405,7 @@ function conclude(scenario: Scenario, world: World, options: RunOptions, run: Fi
     version: VERSION,
     scenario: scenario.name,
     question: scenario.question,
-    ...lessonOf(scenario),
+    ...lessonOf(scenario, run.hasOwnFaults),
     ...(scenario.needs && { needs: scenario.needs }),
     params,
     durations: Object.keys(scenario.params).filter((name) => scenario.params[name]?.kind === 'duration'),

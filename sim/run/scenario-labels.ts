@@ -19,10 +19,13 @@ interface Labels extends Lesson {
   readonly tags?: readonly string[];
 }
 
-/** Returns the fields of the lesson that are set. */
-export const lessonOf = ({ title, explanation, fixedBy, fixes }: Lesson): Lesson => ({
+/** Returns the fields of the lesson that are set. The explanation applies only to a run with the scenario's own faults. */
+export const lessonOf = (
+  { title, explanation, fixedBy, fixes }: Lesson,
+  hasOwnFaults = (): boolean => true,
+): Lesson => ({
   ...(title !== undefined && { title }),
-  ...(explanation !== undefined && { explanation }),
+  ...(explanation !== undefined && hasOwnFaults() && { explanation }),
   ...(fixedBy !== undefined && { fixedBy: [...fixedBy] }),
   ...(fixes !== undefined && { fixes: [...fixes] }),
 });

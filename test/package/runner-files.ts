@@ -73,6 +73,8 @@ for (const scenario of [correct, fragile])
 
 test('other threads and processes', async () => {
   assertHolds('counter.ts', { scenario: 'correct', schedules: 2, jobs: 1 });
+  assertHolds(correct, { schedules: 2 });
+  assert.throws(() => assertHolds(fragile, { seed: '1' }), /1\\. .*crash[^]*report .*html/);
   check(await runFile('counter.ts', { seed: 'a' })).toBeIdenticalTo(run(correct, { seed: 'a' }));
 });
 
@@ -104,6 +106,7 @@ export default async (node, isCareful) => {
 export const asyncTest = (header) => `${header}
 import fc from 'fast-check';
 import { always, asyncNodes, defineScenario, holds, inOwnTurn, run } from 'orrery';
+import { assertHolds } from 'orrery/test';
 import { expectRun, faultSchedules } from 'orrery/testing';
 const pings = (config) => defineScenario({
   name: 'pings', question: 'Do they ping?', duration: '3s', expect: holds(),
@@ -117,6 +120,7 @@ const holdsAlways = (scenario) => inOwnTurn(() => fc.assert(
 test('careless', () => holdsAlways(pings(false)));
 test('careful', () => holdsAlways(pings(true)));
 test('timers run', async () => {
+  await inOwnTurn(() => assertHolds(pings(true), { seed: '1', schedules: 5 }));
   const result = await inOwnTurn(() => run(pings(true)));
   if (result.status !== 'held' || result.events < 100) throw new Error(JSON.stringify(result));
 });`;

@@ -24,8 +24,16 @@ function system(script, options = {}) {
     const [fault] = start ?? drawn;
     const causes = [`crash@${fault.node}`];
     const finding = {
-      ...{ index, property, causes, signature: property + causes, impact: 'safety', count: 1, repro: {} },
-      ...{ drawn: start ?? drawn, schedule: [fault], minimising: { isTriggerOnly: stage === 'trigger' } },
+      index,
+      property,
+      causes,
+      signature: property + causes,
+      impact: 'safety',
+      count: 1,
+      repro: {},
+      drawn: start ?? drawn,
+      schedule: [fault],
+      minimising: { isTriggerOnly: stage === 'trigger' },
       alsoViolates: violated.filter((other) => other !== property).map((other) => ({ property: other })),
     };
     return { finding, runs: 10, runsByPurpose: { trigger: { runs: 10, events: 10 * events } } };

@@ -5,7 +5,6 @@ import { describe, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
 import { assertHolds } from '../../entries/programs.ts';
 import { ConfigError } from '../../sim/index.ts';
-import { toyScenario } from '../support/toy-scenario.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const folder = temporaryFolder('assert-holds');
@@ -95,7 +94,7 @@ describe('assertHolds', () => {
   });
 
   test.each([
-    ['a scenario object', toyScenario, {}, 'assertHolds: file'],
+    ['an object that is no scenario', { name: 'store' }, {}, 'assertHolds: file'],
     ['a missing file with the name of a bundled scenario', 'split-brain.ts', {}, 'assertHolds: file'],
     ['an unknown option', STORES, { numRuns: 5 }, 'assertHolds.numRuns'],
     ['an empty list of profiles', STORES, { profile: [] }, 'assertHolds.profile'],

@@ -15,8 +15,8 @@ export const FOLDERS = [
   'programs',
   'services',
   'compose',
-  'entries',
   'cli',
+  'entries',
   'bench',
 ] as const;
 
@@ -191,7 +191,14 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/hosting/',
     'services/base/',
   ],
-  entries: ['sim/index.ts', 'sim/check/final-state.ts', 'programs/', 'services/'],
+  entries: [
+    'sim/index.ts',
+    'sim/check/final-state.ts',
+    'reports/',
+    'programs/',
+    'services/',
+    'cli/search/in-process.ts',
+  ],
   cli: [
     'sim/',
     'models/',
@@ -236,7 +243,6 @@ export const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
   'programs/os': ['sim/trace/call-log.ts'],
   'programs/node': ['sim/trace/call-log.ts'],
   'programs/call-log': ['sim/trace/call-log.ts'],
-  entries: ['reports/model/report.ts'],
   'reports/page': ['sim/'],
   'reports/workbench': ['sim/'],
 };

@@ -12,7 +12,26 @@ import { defaultBudget } from '../../../sim/search/trials/shrink-budget.ts';
 import { minimiseRunsFrom, requireInteger, seedFrom, timeFrom } from '../../args/parse-values.ts';
 import type { SearchArguments } from '../../args/search-options.ts';
 import { runsPrograms, shareOf, type SavedRepro, type SearchPlan, type Shard } from '../base/search-plan.ts';
+import { nameOfSearch } from '../../html/file-names.ts';
+import { changedParams } from '../../load/command-text.ts';
 import { readKnownFindings } from '../../load/known-file.ts';
+
+export type PlanArguments = Pick<
+  SearchArguments,
+  | 'seed'
+  | 'schedules'
+  | 'time'
+  | 'profile'
+  | 'strategy'
+  | 'shard'
+  | 'jobs'
+  | 'bail'
+  | 'known'
+  | 'checkDeterminism'
+  | 'shrink'
+  | 'budget'
+  | 'futures'
+>;
 
 export const DEFAULT_SCHEDULES = 1_000;
 /** The default time limit of a search of programs, which suits a pull request. */
@@ -23,7 +42,7 @@ const PER_REPRO = { models: 200, programs: 30 };
 /** The repro of an experiment needs no schedules: its routes get all their experiments again. */
 export function planAround(
   from: readonly SavedRepro[],
-  args: SearchArguments,
+  args: PlanArguments,
   { one, limit }: Pick<SearchPlan, 'one' | 'limit'>,
 ): SearchPlan {
   const proofs = from.filter(({ repro }) => repro.experiment !== undefined);
@@ -57,7 +76,7 @@ export function planAround(
 }
 
 export function planOf(
-  args: SearchArguments,
+  args: PlanArguments,
   { one, params, limit }: Pick<SearchPlan, 'one' | 'params' | 'limit'>,
   fixedProfiles?: readonly NemesisProfile[],
 ): SearchPlan {
@@ -94,7 +113,7 @@ export function planOf(
   };
 }
 
-export const skipsExperiments = ({ profile, strategy = 'alternate' }: SearchArguments): boolean =>
+export const skipsExperiments = ({ profile, strategy = 'alternate' }: PlanArguments): boolean =>
   profile !== undefined || strategy !== 'alternate';
 
 export const nothingToRun = (reason: string): ConfigError =>
@@ -103,7 +122,7 @@ export const nothingToRun = (reason: string): ConfigError =>
 export const canExperiment = (scenario: Scenario, params: SearchPlan['params']): boolean =>
   nemesisOf(scenario, params).topology.nodes.some(({ experiments }) => experiments);
 
-export function schedulesFrom({ schedules, time, strategy }: SearchArguments): number {
+export function schedulesFrom({ schedules, time, strategy }: PlanArguments): number {
   if (schedules === undefined) return time === undefined && strategy !== 'systematic' ? DEFAULT_SCHEDULES : Infinity;
   return schedules === Infinity ? schedules : requireInteger('--schedules', schedules, 0);
 }
@@ -135,4 +154,12 @@ function shardOf(word: string): Shard {
   const shard = { number: Number(number), of: Number(of) };
   if (shard.number >= 1 && shard.number <= shard.of) return shard;
   throw new ConfigError('--shard', word, 'i/n with 1 ≤ i ≤ n, such as 1/4');
+}
+
+/** Returns the base name of the files of a search. */
+export function searchName({ one: { scenario }, seed, params, profiles, strategy, from }: SearchPlan): string {
+  const names = profiles.map(({ name }) => name);
+  const usual = nemesisOf(scenario, params).profiles.map(({ name }) => name);
+  const choices = [...(names.join() === usual.join() ? [] : names), ...(strategy === 'alternate' ? [] : [strategy])];
+  return nameOfSearch(scenario.name, seed, from ? ['from'] : choices, changedParams(scenario, params));
 }

@@ -107,10 +107,10 @@ function adapted({ path, repro }: SavedRepro, scenario: Scenario, given: Repro['
  * @throws ConfigError if a file is no repro of a failure, or does not fit the scenario.
  */
 export function readSavedRepros(
-  { from = [], out }: SearchArguments,
+  { from = [], out }: Pick<SearchArguments, 'from' | 'out'>,
   scenario: Scenario,
   given: Repro['params'],
-  { err }: Terminal,
+  { err }: Pick<Terminal, 'err'>,
 ): readonly SavedRepro[] {
   const note: Note = (line) => err(printable(line));
   const all = from.flatMap((word) => reprosAt(reproPath(word, out), scenario.name, note));

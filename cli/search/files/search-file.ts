@@ -12,7 +12,7 @@ import {
 import { recordOf } from '../../../sim/base/record-schema.ts';
 import { SEARCH_STRATEGIES } from '../../../sim/search/strategies/strategy.ts';
 import { safeFileName } from '../../html/file-names.ts';
-import { movedSource } from '../../load/scenario-source.ts';
+import { movedSource } from '../../load/source-fields.ts';
 import type { DeterminismReport } from '../base/double-run.ts';
 import {
   count,
@@ -89,6 +89,7 @@ const schema = v.looseObject({
   coverage,
   reach: recordOf(v.array(v.string())),
   components: v.optional(recordOf(v.array(v.string()))),
+  componentLabels: v.optional(recordOf(v.string())),
   componentReach: v.optional(recordOf(v.array(v.string()))),
   restrictions: v.optional(
     v.object({

@@ -7,10 +7,6 @@ export async function warningPolicyOf(
   { file, scenario }: { readonly file?: string | undefined; readonly scenario: { readonly name: string } },
   { strict = false, known = true }: { readonly strict?: boolean; readonly known?: boolean },
 ): Promise<WarningPolicy> {
-  const found =
-    known && findKnownFile(file) !== undefined
-      ? (await import('../../load/known-file.ts')).readKnownFile(file)
-      : undefined;
-  const accepted = found?.warnings.flatMap(({ scenario: name, ...entry }) => (name === scenario.name ? entry : []));
-  return { strict, accepted: accepted ?? [] };
+  if (!known || findKnownFile(file) === undefined) return { strict, accepted: [] };
+  return { strict, accepted: (await import('../../load/known-file.ts')).acceptedWarnings({ file, scenario }) };
 }

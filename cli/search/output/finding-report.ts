@@ -1,11 +1,11 @@
 /** Replays a finding, and writes its report. */
 import { join } from 'node:path';
 import { stepRows } from '../../../reports/model/run-sections.ts';
-import { replay, type Repro, type Scenario } from '../../../sim/index.ts';
+import { replay, type Finding, type Repro, type RunResult, type Scenario } from '../../../sim/index.ts';
 import { printable } from '../../../explain/base/printable.ts';
 import { findDivergence } from '../../../explain/reruns/divergence.ts';
 import { messageOf } from '../../host/error-location.ts';
-import { isUsageError } from '../../run/report-attempt.ts';
+import { isUsageError } from '../../host/files.ts';
 import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
 import { RunCounter } from '../../../sim/search/trials/run-counter.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
@@ -54,6 +54,15 @@ export function withPage(kept: KeptFinding, target: ReportTarget): FindingEntry 
   }
 }
 
+/** The scenario's question and its expectation are about its own faults, and not about those that a search has found. */
+const asFinding = (result: RunResult, { property }: Finding): RunResult => ({
+  ...result,
+  ...(result.experiment === undefined && {
+    question: `A search of fault schedules found this violation of “${property}”.`,
+    expectation: { text: 'holds', checks: [], met: false, why: `violated: ${property}` },
+  }),
+});
+
 function writePage(
   repro: Repro,
   { finding, base, replayCommand, retestCommand }: KeptFinding,
@@ -67,7 +76,7 @@ function writePage(
   const one = { ...given, scenario: counter.watch(scenario) };
   const replayed = whole === undefined ? replay(one.scenario, repro).result : unrecorded(whole);
   const kind = chosen ?? (replayed.engine.events > MOST_RECORDED_EVENTS ? 'quick' : 'recorded');
-  const { result, verdict, at, recorded } = explainRun(replayed, one, {
+  const { result, verdict, at, recorded } = explainRun(asFinding(replayed, finding), one, {
     finding,
     record: (dated) => whole ?? repeatForPage(one, dated, kind),
   });

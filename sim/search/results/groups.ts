@@ -59,13 +59,21 @@ function keyOf(finding: Finding, position: number): string {
 const standsAlone = (finding: Finding): boolean =>
   finding.experiment !== undefined || finding.violation?.['subject'] !== undefined || isSloMiss(finding);
 
+/** Returns whether shrinking has ended before it had tested all the faults. */
+export const isRough = ({ schedule, minimising, necessity }: Finding): boolean =>
+  schedule.length > 1 &&
+  minimising.ended !== 'done' &&
+  !necessity.every(({ without }) => without === 'passes' || without === 'other failure');
+
 /**
  * Returns whether the repro of `finding` also shows the violation that `others` have. A violation that needs no fault
- * occurs in any repro, and an SLO is missed in most, so those join nothing of another class.
+ * occurs in any repro, and an SLO is missed in most, so those join nothing of another class. A rough trigger may owe the
+ * other violation to its needless faults, so it joins nothing until it has been shrunk as an example.
  */
 function alsoShows(finding: Finding, others: readonly Finding[]): boolean {
   const other = others[0] as Finding;
   if (standsAlone(finding) || standsAlone(other) || impactOf(finding) !== impactOf(other)) return false;
+  if (finding.minimising.isTriggerOnly === true && isRough(finding)) return false;
   if (finding.schedule.length > 0 && others.some(({ schedule }) => schedule.length === 0)) return false;
   return finding.alsoViolates?.some((one) => others.map(kindKey).includes(kindKey(one))) === true;
 }

@@ -231,6 +231,8 @@ export interface SearchSummary {
   readonly components?: Readonly<Record<string, readonly string[]>>;
   /** For each component, the fault families that could target it. Search files from before release 0.7.0 do not have it. */
   readonly componentReach?: FaultReach;
+  /** The nodes of each entry of `componentReach` that is only the common part of their names: `c1–c3` for `c`. */
+  readonly componentLabels?: Readonly<Record<string, string>>;
   /** The profiles and faults that the scenario excludes. Search files from before release 0.3.0 do not have it. */
   readonly restrictions?: SearchRestrictions;
   readonly gaps: {

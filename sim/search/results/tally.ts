@@ -98,7 +98,10 @@ export class Tally {
 
 /** The fields of a summary that are known before the first schedule. */
 export type SearchSubject = Pick<SearchSummary, 'schemaVersion' | 'version' | 'scenario' | 'question' | 'seed'> &
-  Pick<SearchSummary, 'profile' | 'strategy' | 'params' | 'reach' | 'components' | 'componentReach' | 'restrictions'>;
+  Pick<
+    SearchSummary,
+    'profile' | 'strategy' | 'params' | 'reach' | 'components' | 'componentReach' | 'componentLabels' | 'restrictions'
+  >;
 
 /**
  * Describes what a search is about.
@@ -127,6 +130,7 @@ export function subjectOf(
     reach,
     components: componentsByRole(first),
     componentReach: reachByComponent(first, reach),
+    ...labelsOfGroups(first),
     restrictions: restrictionsOf(first.nemesis, profiles),
   };
 }
@@ -138,6 +142,13 @@ function reachByComponent({ nemesis: { topology, limits } }: SearchSpace, byRole
     reach[component] = FAULT_FAMILIES.filter((family) => exposed.some(({ role }) => byRole[role]?.includes(family)));
   }
   return reach;
+}
+
+function labelsOfGroups({ nemesis }: SearchSpace): Pick<SearchSummary, 'componentLabels'> {
+  const labels = [...groupBy(nemesis.topology.nodes, groupOf)]
+    .filter(([name, nodes]) => nodes.every(({ id, component }) => component === undefined && id !== name))
+    .map(([name, nodes]) => [name, [...new Set([nodes[0]?.id, nodes.at(-1)?.id])].join('–')] as const);
+  return labels.length === 0 ? {} : { componentLabels: byName(Object.fromEntries(labels)) };
 }
 
 function componentsByRole({ nemesis }: SearchSpace): NonNullable<SearchSummary['components']> {

@@ -1,0 +1,102 @@
+/**
+ * Two rules that add steps after the selection: what the faults did directly, and what the nodes had never done before
+ * them. Both look only at the causal past of the violation. Measure a change with `npm run bench:steps`.
+ */
+import type { Micros } from '../../sim/base/time.ts';
+import { causalPast } from '../facts/causal-past.ts';
+import { pastEnds } from '../facts/past-ends.ts';
+import type { StepContext } from './context.ts';
+import { isDetail, type Analysis } from './interest.ts';
+import { canShow, type Choice } from './selection.ts';
+
+const MOST_RESTARTS = 2;
+const MOST_DELIVERIES = 2;
+const MOST_SENDERS = 2;
+const MOST_NEW = 3;
+
+const acts = ({ events }: Analysis, event: number): boolean =>
+  !events.isOnClient(event) &&
+  (events.changesOf(event).some((change) => events.matters(event, change)) || events.has(event, 'write'));
+
+/** Returns the last event for each key, in order. */
+const lastOfEach = (some: readonly number[], keysOf: (event: number) => readonly string[]): number[] =>
+  [...new Set(new Map(some.flatMap((event) => keysOf(event).map((key) => [key, event] as const))).values())].sort(
+    (a, b) => a - b,
+  );
+
+/** Of events that have no step yet, keeps those that are tied most closely to the violation, and then the latest. */
+const best = ({ relevance }: Analysis, some: readonly number[], shown: ReadonlySet<number>, most: number): number[] =>
+  some
+    .filter((event) => !shown.has(event))
+    .toSorted((a, b) => (relevance.of[b] as number) - (relevance.of[a] as number) || b - a)
+    .slice(0, most);
+
+/**
+ * Returns the restarts, the last late or duplicated delivery of each message that changes a node, and the event that sent
+ * the first message which each fault lost. `past` are the events that may be shown, in order.
+ */
+function directEffects(
+  analysis: Analysis,
+  past: readonly number[],
+  faultAt: Micros,
+  shown: ReadonlySet<number>,
+): number[] {
+  const { events, frequencies, losses } = analysis;
+  const since = past.filter((event) => events.at(event) >= faultAt);
+  const restarts = since.filter((event) => events.kind(event) === 'boot' && losses.faultOf(event) !== undefined);
+  const isDisturbed = (event: number): boolean =>
+    events.kind(event) === 'deliver' &&
+    (frequencies.isLate(event) || events.wasHeld(event) || events.isDuplicate(event)) &&
+    acts(analysis, event);
+  const deliveries = lastOfEach(since.filter(isDisturbed), (event) => [`${events.node(event)} ${events.label(event)}`]);
+  const senders = new Map<string, number>();
+  for (const event of past.filter((one) => acts(analysis, one)))
+    for (const send of events.lostSends(event)) {
+      const fault = losses.faultOf(events.fate[send] as number);
+      if (fault !== undefined && !fault.unneeded && !senders.has(fault.id)) senders.set(fault.id, event);
+    }
+  return [
+    ...best(analysis, restarts, shown, MOST_RESTARTS),
+    ...best(analysis, deliveries, shown, MOST_DELIVERIES),
+    ...best(analysis, [...senders.values()], shown, MOST_SENDERS),
+  ];
+}
+
+/** Returns the last event with each kind of effect that did not occur before the first fault. That takes normal activity before it. */
+function newSinceFault(
+  analysis: Analysis,
+  past: readonly number[],
+  faultAt: Micros,
+  shown: ReadonlySet<number>,
+): number[] {
+  const { events, frequencies } = analysis;
+  const earlier = events.between(0, events.reader.firstAt(faultAt)).filter((event) => events.at(event) > 0);
+  const known = new Set(earlier.flatMap((event) => frequencies.effectsOf(event)));
+  if (known.size === 0) return [];
+  const later = past.filter((event) => events.at(event) >= faultAt && acts(analysis, event));
+  const novel = lastOfEach(later, (event) => frequencies.effectsOf(event).filter((effect) => !known.has(effect)));
+  return best(analysis, novel, shown, MOST_NEW);
+}
+
+/** Applies both rules. The components of a design have sentences instead of states, so they get none. */
+export function withFaultEffects(
+  { verdict, until }: StepContext,
+  analysis: Analysis,
+  { faultAt, eligible }: { readonly faultAt: Micros; readonly eligible: Uint8Array },
+  selected: readonly Choice[],
+): readonly Choice[] {
+  if (verdict === undefined) return selected;
+  const { events, relevance } = analysis;
+  // What keeps a system stuck can follow the last change that its check sees.
+  const loops = verdict.kind === 'eventually' ? selected.map(({ event }) => event) : [];
+  const flags = causalPast(events.trace, [...pastEnds(events.trace, verdict, until), ...loops]);
+  const past = events
+    .between(0, relevance.focus.last + 1)
+    .filter((one) => flags[one] === 1 && eligible[one] === 1 && !events.isOfDesign(one) && !isDetail(analysis, one))
+    .filter((one) => canShow(analysis, one));
+  const shown = new Set(selected.flatMap(({ event, repeats }) => [event, ...repeats]));
+  const added = new Set<number>();
+  for (const rule of [directEffects, newSinceFault])
+    for (const event of rule(analysis, past, faultAt, new Set([...shown, ...added]))) added.add(event);
+  return [...selected, ...[...added].map((event) => ({ event, repeats: [] }))].toSorted((a, b) => a.event - b.event);
+}

@@ -1,0 +1,104 @@
+/** Shrinking removes single operations from every kind of client. */
+import { describe, expect, test } from '@jest/globals';
+import { shrunkFinding } from '../../bench/steps/runs.ts';
+import { client, closedLoop, openLoop } from '../../models/index.ts';
+import { bundledScenarios } from '../../scenarios/index.ts';
+import * as orrery from '../../sim/index.ts';
+
+const {
+  always,
+  asyncNodes,
+  defineActor,
+  defineScenario,
+  holds,
+  inOwnTurn,
+  minimise,
+  parseRepro,
+  replay,
+  reproOf,
+  run,
+} = orrery;
+
+const store = defineActor({
+  role: 'store',
+  init: () => ({ seen: [] }),
+  on: { add: (state, { n }) => void state.seen.push(n) },
+});
+
+/** The failure needs the requests 7 and 23, wherever they come from. */
+const needingTwo = (addClient) =>
+  defineScenario({
+    name: 'two-requests',
+    question: 'Do both requests arrive?',
+    duration: '3s',
+    build({ world }) {
+      addClient(world, world.node('store', { actor: store }));
+    },
+    checks: () => [always('not both', (view) => ![7, 23].every((n) => view.state('store')?.seen.includes(n)))],
+    expect: holds(),
+  });
+
+const libraryClient = (workload) => (world, target) =>
+  world.node('c', {
+    actor: client({
+      target,
+      workload,
+      operation: (_ctx, n) => ({ message: 'add', payload: { n }, f: 'add', input: n }),
+    }),
+  });
+
+const ownLoop = (world, target) =>
+  world.node('c', {
+    actor: defineActor({
+      role: 'client',
+      init: () => ({}),
+      start(_state, ctx) {
+        ctx.spawn(function* () {
+          for (let n = 0; n < 40; n++) {
+            yield* ctx.sleep('20ms');
+            const id = ctx.invoked({ f: 'add', key: '', input: n });
+            const { ok } = yield* ctx.attempt(ctx.call(target, 'add', { n }));
+            ctx.completed(id, ok ? 'ok' : 'info');
+          }
+        });
+      },
+    }),
+  });
+
+const asyncLoop = (world) =>
+  asyncNodes(world, 'client', ['c'], async (node) => {
+    for (let n = 0; n < 40; n++) {
+      await new Promise((resolve) => setTimeout(resolve, 20));
+      await node.operation({ f: 'add', key: '', input: n }, () => node.call('store', 'add', { n })).catch(() => {});
+    }
+  });
+
+describe('a workload shrinks to the operations that its failure needs', () => {
+  test.each([
+    ['an open loop', libraryClient(openLoop({ rate: 50 }))],
+    ['a closed loop', libraryClient(closedLoop({ users: 3, think: '50ms' }))],
+    ['an actor’s own loop', ownLoop],
+    ['an async node', asyncLoop],
+  ])('of %s', (_kind, addClient) =>
+    inOwnTurn(() => {
+      const scenario = needingTwo(addClient);
+      expect(run(scenario, { seed: '1' }).operations.length).toBeGreaterThan(30);
+      const { result } = minimise(scenario, { seed: '1', params: {}, faults: [] }, { property: 'not both' });
+      expect(result.operations.map(({ input }) => input)).toEqual([7, 23]);
+      const repro = parseRepro(JSON.parse(JSON.stringify(reproOf(result))));
+      expect(repro.operations).toBe(2);
+      expect(replay(scenario, repro).result.digest).toBe(result.digest);
+    }),
+  );
+});
+
+test.each([
+  ['double-charge', 1],
+  ['lost-invalidation', 3],
+  ['stale-read', 3],
+])('the finding of %s keeps at most %i operations @slow', (name, most) => {
+  const scenario = bundledScenarios.find((one) => one.name === name);
+  const { repro } = shrunkFinding(scenario, '2');
+  expect(repro.operations).toBeLessThanOrEqual(most);
+  expect(replay(scenario, repro).result.status).toBe('violated');
+});
