@@ -25,6 +25,11 @@ const finding = (property, fields = {}) => ({
 const also = (property) => ({ alsoViolates: [{ property }] });
 const outage = { impact: 'outage', severity: {} };
 const slo = { impact: 'slo' };
+const rough = {
+  schedule: [{}, {}],
+  minimising: { ended: 'budget', isTriggerOnly: true },
+  necessity: [{ without: 'not tested' }],
+};
 
 test.each([
   ['one kind of violation', [finding('a'), finding('a')], ['aa']],
@@ -39,6 +44,7 @@ test.each([
   ['a late recovery and none', [finding('a', outage), finding('a', { ...outage, way: 'not recovered' })], ['aa']],
   ['experiments', [finding('a', { experiment: {} }), finding('a', { experiment: {} })], ['a', 'a']],
   ['a violation of one route', [finding('a', also('b')), finding('b', { violation: { subject: '/' } })], ['a', 'b']],
+  ['a rough trigger', [finding('a', { ...also('b'), ...rough }), finding('b')], ['a', 'b']],
   ['an example with fewer faults', [finding('a', { ...also('b'), schedule: [{}, {}] }), finding('b')], ['ba']],
 ])('the groups of %s', (_, findings, expected) => {
   expect(failureGroups(findings).map((group) => group.findings.map(({ property }) => property).join(''))).toEqual(
