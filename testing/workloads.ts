@@ -39,7 +39,7 @@ export interface PlannedOperation {
 
 /**
  * Creates a fast-check arbitrary for workloads: non-empty lists of operations in time order. A workload is a recording
- * that `replayed` (`orrery/models`) can play. Pass it to a function that creates the scenario, and let the client's
+ * that `replayTrace` (`orrery/models`) can play. Pass it to a function that creates the scenario, and let the client's
  * `operation` look up the intended entry. It shrinks to fewer and earlier operations, and to the first key and name.
  * @throws ConfigError if an option is invalid.
  */

@@ -69,8 +69,10 @@ interface Breach {
 }
 
 /** Formats a measured time with three significant digits. */
-const spanText = (t: number): string =>
-  t >= 1_000_000 ? `${Number((t / 1_000_000).toPrecision(3))} s` : `${Number((t / 1_000).toPrecision(3))} ms`;
+function spanText(t: number): string {
+  if (t < 1_000) return durationText(t);
+  return t < 1_000_000 ? `${Number((t / 1_000).toPrecision(3))} ms` : `${Number((t / 1_000_000).toPrecision(3))} s`;
+}
 
 /** Creates a check that a rate limiter admits no more requests per key than a bound allows, in any time interval. */
 export function requestsWithin(bound: RequestBound, options: RequestBoundOptions = {}): Check {

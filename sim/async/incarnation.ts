@@ -184,7 +184,10 @@ export class Incarnation {
     if (plan !== undefined) {
       const n = plan.count++;
       if (plan.isOver(n)) return NEVER_SETTLES();
-      if (plan.kept?.has(n) === false) throw removedOperation();
+      if (plan.kept?.has(n) === false) {
+        node.world.withholding?.rejects(node);
+        throw removedOperation();
+      }
       const wait = (plan.kept?.get(n)?.at ?? 0) - node.clock.monotonic;
       if (wait > 0) await loop.wait(new SleepOp(wait));
       plan.start({ n, at: node.clock.monotonic });

@@ -10,6 +10,8 @@
  * being sent, as the loop must expect under faults anyway.
  */
 import type { Micros } from '../base/time.ts';
+import { Digest } from '../trace/digest.ts';
+import { StateDigest } from '../trace/state-digest.ts';
 import { CallError } from './call-error.ts';
 import { ClientPlan, type KeptOperation } from './kept-operations.ts';
 import type { Node } from './node.ts';
@@ -67,6 +69,9 @@ export class Withholding {
   private readonly limits: OperationLimits;
   private readonly left: Map<string, number>;
   private readonly loops = new Map<Node, Loop>();
+  /** The digest of each client's state when a removed operation was rejected, until its next operation completes. */
+  private readonly rejected = new Map<Node, string>();
+  private readonly reacted = new Set<Node>();
 
   constructor(limits: OperationLimits) {
     this.limits = limits;
@@ -95,7 +100,27 @@ export class Withholding {
     this.origins.set(id, this.plans.get(node.id)?.started.at(-1));
   }
 
+  /** Notes that an operation of `node` fails only because it is removed. */
+  rejects(node: Node): void {
+    if (!this.rejected.has(node)) this.rejected.set(node, stateDigestOf(node));
+  }
+
+  /**
+   * Notes that a check reads the state of `node`. A client that has changed it after such a rejection may believe in an
+   * operation that never happened, for example because its operations retry and so cannot fail.
+   */
+  isRead(node: Node): void {
+    this.hasLeaked ||= this.hasReacted(node);
+  }
+
+  private hasReacted(node: Node): boolean {
+    const before = this.rejected.get(node);
+    if (before !== undefined && !this.reacted.has(node) && stateDigestOf(node) !== before) this.reacted.add(node);
+    return this.reacted.has(node);
+  }
+
   completed(node: Node, id: number, isOk: boolean): void {
+    if (id !== SKIPPED && !this.hasReacted(node)) this.rejected.delete(node);
     const loop = this.loopOf(node);
     if (loop === undefined) return;
     const plan = this.planOf(node);
@@ -150,8 +175,19 @@ export class Withholding {
     const isLoop = [...plan.kept.values()].some((one) => one.n > n && one.at !== undefined);
     if (flow === undefined || !isLoop) throw withheld(node);
     loop.isSkipping = true;
+    this.rejects(node);
     return false;
   }
 }
 
 const withheld = ({ id }: Node): Error => new OperationWithheld(`an operation of ${id} is withheld`);
+
+function stateDigestOf(node: Node): string {
+  const digest = new Digest();
+  const { guards } = node.world;
+  const { isObserving } = guards;
+  guards.isObserving = true;
+  new StateDigest(digest).foldPlainFields(node.state ?? {}, true);
+  guards.isObserving = isObserving;
+  return digest.hex();
+}

@@ -102,3 +102,28 @@ test.each([
   expect(repro.operations).toBeLessThanOrEqual(most);
   expect(replay(scenario, repro).result.status).toBe('violated');
 });
+
+test('an operation stays if its client would believe in it without it', () =>
+  inOwnTurn(() => {
+    const scenario = defineScenario({
+      name: 'believer',
+      question: 'Is everything stored that the client has marked?',
+      duration: '3s',
+      build({ world }) {
+        world.node('store', { actor: store });
+        asyncNodes(world, 'client', ['c'], async (node) => {
+          const state = { saved: [] };
+          node.show(() => state);
+          for (let n = 0; n < 12; n++) {
+            await new Promise((resolve) => setTimeout(resolve, 20));
+            await node.operation({ f: 'add', input: n }, () => node.call('store', 'add', { n })).catch(() => {});
+            state.saved.push(n);
+          }
+        });
+      },
+      checks: () => [always('few are saved', (view) => !(view.state('c')?.saved.length > 9))],
+      expect: holds(),
+    });
+    const { result } = minimise(scenario, { seed: '1', params: {}, faults: [] }, { property: 'few are saved' });
+    expect(result.operations.map(({ input }) => input).slice(0, 10)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  }));

@@ -326,7 +326,7 @@ describe('operations that a failure does not need', () => {
 
   test('are restored to determine the outcome without a fault', () => {
     const trial = found?.trial as Trial;
-    expect(trial.limited?.perClient).toHaveProperty('judge', 0);
+    expect(trial.limited?.only).toHaveProperty('judge', []);
     expect(necessity(judged, trial, { property: 'n1 stays' })).toMatchObject([{ without: 'passes' }]);
   });
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
 import { assertHolds } from '../../entries/test.ts';
-import { client, kvStore, openLoop, replayed } from '../../models/index.ts';
+import { client, kvStore, openLoop, replayTrace } from '../../models/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { always, asyncNodes, ConfigError, defineScenario, holds, inOwnTurn, run } from '../../sim/index.ts';
 import { expectRun, faultSchedules, workloads } from '../../testing/index.ts';
@@ -114,7 +114,7 @@ test('fast-check shrinks a workload and its faults together', () => {
           return { message: 'put', payload: { key, value: n }, f: 'write', key, input: n };
         };
         world.node('c', {
-          actor: client({ target, operation, workload: openLoop({ arrivals: replayed({ recording: planned }) }) }),
+          actor: client({ target, operation, workload: openLoop({ arrivals: replayTrace({ recording: planned }) }) }),
         });
       },
       checks: () => [

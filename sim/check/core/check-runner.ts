@@ -184,6 +184,7 @@ class WorldView implements RunView {
     const node = this.node(ref);
     const { host } = this.world.guards;
     if (host !== undefined) host.lastRead = node;
+    this.world.withholding?.isRead(node);
     return node.status === 'up' || node.status === 'paused' ? (node.state as S) : undefined;
   }
 }
