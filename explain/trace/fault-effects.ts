@@ -6,7 +6,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import { causalPast } from '../facts/causal-past.ts';
 import { pastEnds } from '../facts/past-ends.ts';
 import type { StepContext } from './context.ts';
-import { isDetail, type Analysis } from './interest.ts';
+import type { Analysis } from './interest.ts';
 import { canShow, type Choice } from './selection.ts';
 
 const MOST_RESTARTS = 2;
@@ -78,7 +78,7 @@ function newSinceFault(
   return best(analysis, novel, shown, MOST_NEW);
 }
 
-/** Applies both rules. The components of a design have sentences instead of states, so they get none. */
+/** Applies both rules. Library models say in their own sentences what matters, so only a user's nodes get these steps. */
 export function withFaultEffects(
   { verdict, until }: StepContext,
   analysis: Analysis,
@@ -92,7 +92,7 @@ export function withFaultEffects(
   const flags = causalPast(events.trace, [...pastEnds(events.trace, verdict, until), ...loops]);
   const past = events
     .between(0, relevance.focus.last + 1)
-    .filter((one) => flags[one] === 1 && eligible[one] === 1 && !events.isOfDesign(one) && !isDetail(analysis, one))
+    .filter((one) => flags[one] === 1 && eligible[one] === 1 && events.isCustom(one))
     .filter((one) => canShow(analysis, one));
   const shown = new Set(selected.flatMap(({ event, repeats }) => [event, ...repeats]));
   const added = new Set<number>();

@@ -153,7 +153,7 @@ test('a forged or corrupt result is rejected, and the task is sent again', async
     strategy: 'alternate',
     notify: (line) => void told.push(line),
   });
-  const answer = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc', runs: 1 } } };
+  const answer = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc', runs: {} } } };
   const forged = [new Signer('guessed').close(signatureContext('forged', 't1', 'answer'), answer), 'text'];
   const worker = broker.worker(
     queueOf('forged'),

@@ -19,6 +19,9 @@ declare global {
     run(): Promise<void>;
     vote(ballot: unknown): unknown;
   };
+  const build: () => void;
+  const checks: () => readonly Check[];
+  function storeWith(operations: unknown): Scenario;
   function rpc(peer: string, body: object, timeoutMs: number): Promise<unknown>;
 
   /** The fields that a fragment such as `checks: …,` can show. */
