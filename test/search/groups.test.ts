@@ -45,6 +45,11 @@ test.each([
   ['experiments', [finding('a', { experiment: {} }), finding('a', { experiment: {} })], ['a', 'a']],
   ['a violation of one route', [finding('a', also('b')), finding('b', { violation: { subject: '/' } })], ['a', 'b']],
   ['a rough trigger', [finding('a', { ...also('b'), ...rough }), finding('b')], ['a', 'b']],
+  [
+    'a rough trigger of a check that has an example',
+    [finding('a', { ...also('b'), ...rough }), finding('b'), finding('a', { way: 'lost' })],
+    ['ba', 'a'],
+  ],
   ['an example with fewer faults', [finding('a', { ...also('b'), schedule: [{}, {}] }), finding('b')], ['ba']],
 ])('the groups of %s', (_, findings, expected) => {
   expect(failureGroups(findings).map((group) => group.findings.map(({ property }) => property).join(''))).toEqual(

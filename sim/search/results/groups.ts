@@ -67,13 +67,11 @@ export const isRough = ({ schedule, minimising, necessity }: Finding): boolean =
 
 /**
  * Returns whether the repro of `finding` also shows the violation that `others` have. A violation that needs no fault
- * occurs in any repro, and an SLO is missed in most, so those join nothing of another class. A rough trigger may owe the
- * other violation to its needless faults, so it joins nothing until it has been shrunk as an example.
+ * occurs in any repro, and an SLO is missed in most, so those join nothing of another class.
  */
 function alsoShows(finding: Finding, others: readonly Finding[]): boolean {
   const other = others[0] as Finding;
   if (standsAlone(finding) || standsAlone(other) || impactOf(finding) !== impactOf(other)) return false;
-  if (finding.minimising.isTriggerOnly === true && isRough(finding)) return false;
   if (finding.schedule.length > 0 && others.some(({ schedule }) => schedule.length === 0)) return false;
   return finding.alsoViolates?.some((one) => others.map(kindKey).includes(kindKey(one))) === true;
 }
@@ -88,13 +86,21 @@ function weaknessOf(finding: Finding): number {
   return finding.affectsClients ? 2 : Number(finding.singlePointOfFailure !== undefined);
 }
 
+/**
+ * A rough trigger may owe another violation to its needless faults. If its check has nothing better, it therefore joins no
+ * group until it has been shrunk as an example.
+ */
+const awaitsExample = ({ property }: Finding, all: readonly Finding[]): boolean =>
+  all.every((one) => one.property !== property || (one.minimising.isTriggerOnly === true && isRough(one)));
+
 /** Returns the groups, the worst impact first, and otherwise in the order of `findings`. */
 export function failureGroups(findings: readonly Finding[]): readonly FailureGroup[] {
   const kinds = [...groupBy(findings, (one) => keyOf(one, findings.indexOf(one))).values()];
   // Each kind has the position of the first kind in its group.
   let labels = kinds.map((_, i) => i);
   for (const [i, own] of kinds.entries()) {
-    const joined = labels.filter((_, j) => i === j || own.some((one) => alsoShows(one, kinds[j] ?? [])));
+    const joining = own.filter((one) => !awaitsExample(one, findings));
+    const joined = labels.filter((_, j) => i === j || joining.some((one) => alsoShows(one, kinds[j] ?? [])));
     labels = labels.map((label) => (joined.includes(label) ? Math.min(...joined) : label));
   }
   return [...new Set(labels)]
