@@ -16,7 +16,7 @@ import { describeIfPresent } from '../support/shared.ts';
 import { makeFolder } from '../support/folders.ts';
 import { INITDB, startPostgres, type BrokerServer } from './postgres.ts';
 
-const ANSWER = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc', runs: 1 } } };
+const ANSWER = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc', runs: {} } } };
 
 /** Returns a broker that delivers no events, so that the coordinator has to poll. */
 const withoutEvents = (broker: Broker): Broker => ({ ...broker, events: (name) => broker.events(`${name}-unused`) });
