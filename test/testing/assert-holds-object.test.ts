@@ -14,7 +14,7 @@ import { runOrrery } from '../support/command.ts';
 const folder = temporaryFolder('assert-holds-object');
 const quick = { seed: '1', schedules: 20, out: folder };
 
-const keeping = (recovered, isDecided = true) =>
+const keeping = (recovered) =>
   defineScenario({
     name: 'forgetful',
     question: 'Does the value survive?',
@@ -26,7 +26,7 @@ const keeping = (recovered, isDecided = true) =>
         actor: { role: 'store', init: () => ({ value: 1 }), recover: () => ({ value: recovered }) },
       }),
     }),
-    checks: ({ node }) => (isDecided ? [always('the value is kept', (view) => view.state(node)?.value !== 0)] : []),
+    checks: ({ node }) => [always('the value is kept', (view) => view.state(node)?.value !== 0)],
     expect: holds(),
   });
 
