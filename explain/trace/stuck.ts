@@ -142,7 +142,7 @@ interface Container {
   readonly held: Map<string, number>;
 }
 
-/** Returns true if a change replaces the container, or changes an item in place so that its name is no longer known. */
+/** Returns true if a change replaces the container, or changes an item in place so that its recorded name is invalid. */
 const replaces = ({ isItem, path }: StateChange, container: Container): boolean =>
   overlaps(path, container.path) &&
   (isItem

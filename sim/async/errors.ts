@@ -35,7 +35,7 @@ export function unhandled(reason: unknown): Error {
 
 const REMOVED = new WeakSet<object>();
 
-/** Returns the failure of an operation that shrinking has removed. A loop that handles failures goes on to the next one. */
+/** Returns the failure of an operation that shrinking has removed. A loop that handles failures continues with the next one. */
 export function removedOperation(): Error {
   const error = toError(skippedError());
   REMOVED.add(error);

@@ -1,4 +1,4 @@
-/** Tells a scenario's own faults from others, since its expectation and its explanation describe only those. */
+/** Distinguishes a scenario's own faults from others, since its expectation and its explanation describe only those. */
 import { canonicalJson } from '../base/json.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';

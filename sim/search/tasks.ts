@@ -14,7 +14,7 @@ import type { Trial } from './trials/trial.ts';
 
 interface ScheduleOptions extends Omit<Evaluating, 'keep' | 'counter'> {
   readonly known?: readonly FindingIdentity[] | undefined;
-  /** Called before each run that tells a known finding from a new one. */
+  /** Called before each run that distinguishes a known finding from a new one. */
   readonly beforeRerun?: (trial: Trial) => void;
 }
 
