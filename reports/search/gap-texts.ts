@@ -62,6 +62,6 @@ export function gapLine(summary: SearchSummary): string[] {
       .join('; ');
   let shown = 1;
   while (shown < gaps.length && textOf(gaps.slice(0, shown + 1)).length <= LINE_WIDTH) shown++;
-  const rest = gaps.length > shown ? `, and ${counted(gaps.length - shown, 'more gap')} in the search report` : '';
+  const rest = gaps.length > shown ? ` (${counted(gaps.length - shown, 'more gap')} in the search report)` : '';
   return gaps.length === 0 ? [] : [textOf(gaps.slice(0, shown)) + rest];
 }

@@ -169,7 +169,7 @@ function failureBlocks(
   const withoutVerdict = checks.filter(({ status }) => status === 'undecided').map(({ check }) => check);
   const advice = [
     `the last ${last} showed no new kind of failure${skipped}`,
-    `for everything, repeat the command with the same --seed and --resume, or --schedules ${extent?.planned ?? 'N'}`,
+    `for everything, repeat the command with the same --seed, and add --resume or --schedules ${extent?.planned ?? 'N'}`,
   ];
   return [
     joinedBlock('violated', textsOf('violated')),

@@ -26,6 +26,13 @@ test('the URL shortener has stale reads, and one table of SLO misses', () => {
   expect(groups[1].findings.filter(({ minimising }) => !minimising.isTriggerOnly)).toHaveLength(1);
 });
 
+test('with more schedules, it has stale reads from its database and its cache, and an outage', () => {
+  const { groups } = searchIn(folder(), 'url-shortener -p links.read-from=primary --schedules 120');
+  expect(groups.map(({ impact }) => impact)).toEqual(['safety', 'outage', 'slo']);
+  const triggers = groups[0].findings.map(({ targets }) => targets.map(({ component }) => component).join());
+  expect(triggers).toEqual(expect.arrayContaining(['links', 'api,redis']));
+});
+
 test('an asynchronous failover is one failure, with a hint, and only its own faults are its targets', () => {
   const { groups, stdout } = search(`${resolve('test/fixtures/designs/search-shop.yaml')} --seed 53d86c15`);
   const losses = groups.filter(({ example }) => example.property === 'writes');

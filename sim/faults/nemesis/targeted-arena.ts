@@ -40,7 +40,7 @@ export const TAKES_DOWN = new Set<Fault['kind']>([
 ]);
 
 /** The kinds of fault that may end early. The others have a restart or a crash that depends on their end. */
-const SHORTENS = new Set<Fault['kind']>([
+export const SHORTENS = new Set<Fault['kind']>([
   ...(['crash', 'kill', 'pause'] as const),
   ...(['isolate', 'partition', 'partition-one-way', 'clog', 'loss'] as const),
 ]);

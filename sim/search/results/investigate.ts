@@ -13,6 +13,7 @@ import { shrink, type Minimised } from '../shrinking/minimise.ts';
 import { isSafetyFailure, type NecessityOptions, type NecessityRow } from '../shrinking/necessity.ts';
 import { answerOf } from '../trials/oracle.ts';
 import { RegressionTests } from '../shrinking/regression.ts';
+import { reshapeFaults } from '../shrinking/reshape-faults.ts';
 import { searchAgain } from '../shrinking/second-search.ts';
 import { removeUnnecessaryFaults } from '../shrinking/unnecessary-faults.ts';
 import type { SearchOutcome } from '../coverage/outcome.ts';
@@ -20,6 +21,7 @@ import type { SearchSpace } from '../strategies/search.ts';
 import type { StormPlan } from '../strategies/storm.ts';
 import {
   defaultBudget,
+  FULL_BUDGET,
   hasPrograms,
   onlyRemovesFaults,
   runLimitsOf,
@@ -165,7 +167,8 @@ function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): F
   const limits = { budget, ...(isQuick && { onlyRemoves: true as const }), ...(isTriggerOnly && { isTriggerOnly }) };
   let drawn = space.trialOf(outcome);
   const operations = runs.of(drawn).result?.operations.length ?? 0;
-  const most = runLimitsOf(budget, runs.count);
+  const used = runs.count;
+  let most = runLimitsOf(budget, used);
   const findingOf = (minimised: Minimised, table: readonly NecessityRow[] = []): Finding =>
     describe(space, outcome, property, { drawn, minimised, table, errorText, limits, operations });
   const report = (best: Minimised): void => progress?.(findingOf(best));
@@ -177,7 +180,13 @@ function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): F
       report({ trial, ...runs.of(trial), runs: runs.count, steps: {}, ended: 'stopped' });
     };
     const keepsSeed = hasPrograms(nemesis.topology);
-    drawn = searchAgain(runs, storm, drawn, { property, safetyOnly, stop, budget, keepsSeed, progress: keep });
+    const second = { property, safetyOnly, stop, budget, keepsSeed, progress: keep };
+    drawn = searchAgain(runs, storm, drawn, second);
+    // Reshaping needs hundreds of runs. They come on top, so that the later phases keep theirs.
+    const before = runs.count;
+    runs.limit = Infinity;
+    if (budget >= FULL_BUDGET) drawn = reshapeFaults(runs, storm, drawn, second);
+    most = runLimitsOf(budget, used + runs.count - before);
   }
   runs.limit = most.shrinking;
   const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;

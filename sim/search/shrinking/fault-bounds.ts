@@ -12,8 +12,8 @@ import { extendedNemesis, nemesisOf } from '../../run/topology-of.ts';
 import { endOf } from './anchors.ts';
 import { optionsOf, type Trial } from '../trials/trial.ts';
 
-const overAt = (fault: Fault): Micros => endOf(fault) ?? (isTransient(fault.kind) ? fault.at : Infinity);
-const overlap = (a: Fault, b: Fault): boolean => a.at <= overAt(b) && b.at <= overAt(a);
+export const overAt = (fault: Fault): Micros => endOf(fault) ?? (isTransient(fault.kind) ? fault.at : Infinity);
+export const overlap = (a: Fault, b: Fault): boolean => a.at <= overAt(b) && b.at <= overAt(a);
 
 export class FaultBounds {
   readonly earliest: Micros;

@@ -21,7 +21,7 @@ import { Reanchoring } from './reanchor.ts';
 import { countListed, shortenLists } from './shorten-lists.ts';
 import { ShrinkState } from './shrink-state.ts';
 
-interface SecondSearchOptions extends OracleOptions {
+export interface SecondSearchOptions extends OracleOptions {
   /** Whether all runs have the seed of the failure, which for programs also chooses the requests and the timing. */
   readonly keepsSeed: boolean;
   /** Receives the storm's own trial, and then each smaller example. */
@@ -36,7 +36,7 @@ interface Example {
 }
 
 /** Shrinking copes with an example of this size. */
-const SMALL = 6;
+export const SMALL = 6;
 const REMOVAL_SHARE = 0.1;
 const MESSAGES_PER_FAULT = 5;
 /** Enough runs to remove the listed messages after the violation, and to try a few groups of the rest. */
