@@ -14,13 +14,6 @@ declare global {
   const db2: NodeRef<never>;
   const redis: CacheServerRef;
   const workload: Workload;
-  const Elector: new (...parts: unknown[]) => {
-    load(): Promise<void>;
-    run(): Promise<void>;
-    vote(ballot: unknown): unknown;
-  };
-  const build: () => void;
-  const checks: () => readonly Check[];
   function storeWith(operations: unknown): Scenario;
   function rpc(peer: string, body: object, timeoutMs: number): Promise<unknown>;
 

@@ -38,6 +38,10 @@ declare module '*.ts' {
   const scenario: import('orrery').Scenario;
   export default scenario;
 }
+declare module '*/elector.js' {
+  export const Elector: new (options: object) => Elector;
+  export type Elector = Record<'load' | 'run' | 'vote' | 'heartbeat', Function> & { leads: boolean; term: number };
+}
 declare const test: typeof import('@jest/globals').test;
 declare const expect: typeof import('@jest/globals').expect;
 `;
