@@ -37,7 +37,8 @@ function measureCase(runs: Runs, checkout: string, name: string, find: Case, see
   const scenario = runs.scenarioNamed(name, checkout);
   return runs.failuresOf(scenario, undefined, seed).map((failure) => {
     const result = runs.explainFailure(scenario, failure);
-    return { ...scoreSteps(requirementsOf(find, result), result), lines: runs.countLines(result) };
+    const steps = result.steps?.length ?? 0;
+    return { ...scoreSteps(requirementsOf(find, result), result), steps, lines: runs.countLines(result) };
   });
 }
 

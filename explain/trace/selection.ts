@@ -76,8 +76,7 @@ export class Selection {
     this.analysis = analysis;
     this.scope = scope;
     for (const event of analysis.events.between(0, analysis.relevance.focus.last + 1))
-      if (scope.eligible[event] === 1 && canShow(analysis, event) && !this.isAboutOthers(event))
-        this.open.set(event, this.nearness(event));
+      if (scope.eligible[event] === 1 && canShow(analysis, event)) this.open.set(event, this.nearness(event));
   }
 
   /** `required` are shown whatever their scores. */
@@ -105,16 +104,6 @@ export class Selection {
         this.add({ event, repeats: [] });
         for (const reply of quorumAt(this.analysis.events, event)?.replies ?? []) this.open.delete(reply);
       }
-  }
-
-  /** Returns true if a model speaks of another request, which merely shares a batch or a queue with the violation's. */
-  private isAboutOthers(event: number): boolean {
-    const { events, relevance } = this.analysis;
-    const isRoutine =
-      events.sentencesOf(event).length > 0 && troubleOf(events, event) === 0 && !events.hasRareSentence(event);
-    return (
-      isRoutine && relevance.hasValues && this.valuesOf(event) === 0 && !relevance.operationAt(events.originOf(event))
-    );
   }
 
   private promote(event: number, tie: number): void {

@@ -1,6 +1,16 @@
 /** A storm whose faults cannot be removed one by one still shrinks to its cause, within the scenario's limits. */
 import { expect, test } from '@jest/globals';
-import { always, crash, defineActor, defineScenario, holds, investigate, ms, nemesisOf, replay } from '../../sim/index.ts';
+import {
+  always,
+  crash,
+  defineActor,
+  defineScenario,
+  holds,
+  investigate,
+  ms,
+  nemesisOf,
+  replay,
+} from '../../sim/index.ts';
 import { resolveLimits } from '../../sim/faults/nemesis/limits.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
 import { reshapeFaults } from '../../sim/search/shrinking/reshape-faults.ts';
