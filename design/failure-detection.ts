@@ -67,7 +67,9 @@ class Dependencies {
     const sets =
       component.type.probes === undefined ? [] : component.calls.map((call) => this.through(component, call));
     // A load balancer needs only one of its backends.
-    const found = component.type.picksOneCallee === true ? common(sets) : earliest(sets);
+    const needed = component.type.picksOneCallee === true ? [common(sets)] : sets;
+    const passedOn = component.type.probes?.passesOnErrors?.(component) === true ? component.calls : [];
+    const found = earliest([...needed, ...passedOn.map(({ to }) => this.behind(to))]);
     this.known.set(name, found);
     return found;
   }

@@ -1,5 +1,5 @@
 /** A gateway restarts, and all its clients reconnect at the same time. */
-import { count, crash, eventually, holds, ms, s, violates } from '../sim/index.ts';
+import { count, eventually, holds, kill, ms, s, violates } from '../sim/index.ts';
 import type { DeviceState, PushGatewayOptions, ReconnectOptions } from '../models/index.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { liveChannel, messageReceived, type LiveChannel } from './worlds/live-channel.ts';
@@ -48,7 +48,7 @@ const design = defineVariants({
         ...(own.maxHandshakes === undefined ? {} : { maxHandshakes: own.maxHandshakes }),
       },
     }),
-  faults: () => [crash({ node: 'g1', at: s(5), for: ms(500) }), crash({ node: 'g2', at: s(5), for: ms(500) })],
+  faults: () => [kill({ node: 'g1', at: s(5), for: ms(500) }), kill({ node: 'g2', at: s(5), for: ms(500) })],
   checks: (built) => [connected(built), messageReceived(built)],
   nemesis: {
     profiles: ['crashes', 'mixed'],

@@ -6,6 +6,7 @@ import type { Topology } from '../framework/site.ts';
 import type { RequestLedger } from '../ledger/request-ledger.ts';
 import { deadDependencies } from './dead-dependencies.ts';
 import type { Finder } from './finder.ts';
+import { fifoLimits } from './fifo-limits.ts';
 import { killedInstances, stuckReleases } from './instances.ts';
 import { mergedMessages } from './merged-messages.ts';
 import { hiddenDuplicates, optimismAudit } from './optimism.ts';
@@ -35,6 +36,7 @@ export function buildAudits(design: Design, topology: Topology, ledger: RequestL
   const ofHealth = auditOf((view) => [
     deadDependencies(design, topology, view),
     overloads(topology, view),
+    fifoLimits(topology, view),
     killedInstances(topology, view),
     stuckReleases(topology, view),
   ]);

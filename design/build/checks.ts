@@ -5,6 +5,7 @@ import {
   forEachScope,
   type Check,
   type NodeRef,
+  type Micros,
   type PlannedDisturbance,
 } from '../../sim/index.ts';
 import { limitFor, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
@@ -18,6 +19,7 @@ import type { LatencyTarget } from '../core/value-types.ts';
 import { valueOf } from '../core/field.ts';
 import { isLegacy } from '../core/legacy.ts';
 import { ASYNC } from '../framework/call-fields.ts';
+import { hasExpectedRejections } from '../framework/expected-rejections.ts';
 import {
   attributed,
   listedComponents,
@@ -43,12 +45,14 @@ import {
 import { isAsWritten, withParams } from '../language/overrides.ts';
 import { subscriptionOf } from '../language/slo-checks.ts';
 import type { RequestLedger } from '../ledger/request-ledger.ts';
-import { disturbancesOf } from './disturbances.ts';
+import { disturbancesOf, reductionTimes } from './disturbances.ts';
 import { subsystemsOf } from './subsystems.ts';
 
 interface Context extends CheckContext {
   readonly ledger: RequestLedger;
   readonly disturbances: readonly PlannedDisturbance[];
+  readonly reductions: readonly Micros[];
+  readonly expectsRejections: boolean;
   /** The independent parts of the design. Empty for a legacy design. */
   readonly subsystems: readonly (readonly Component[])[];
 }
@@ -107,7 +111,12 @@ function withWork(name: string, target: unknown, check: Check, context: Context,
   if (checkTypeOf(name).coversWork !== true || !hasWork) return check;
   const subscriptions = all.flatMap((one) => subscriptionOf(one, context) ?? []);
   return use({ withWorkRecovery }).withWorkRecovery(
-    { ledger, within: target as number, ...nonEmpty({ subscriptions }), ...defined({ clients }) },
+    {
+      ledger,
+      within: target as number,
+      ...nonEmpty({ subscriptions, reductions: context.reductions }),
+      ...defined({ clients }),
+    },
     check,
   );
 }
@@ -149,9 +158,7 @@ function unscopedChecks(name: string, target: unknown, named: readonly string[],
   const { buildForClients } = checkTypeOf(name);
   const components = componentsFor(name, context);
   if (buildForClients !== undefined) {
-    const check = forEachPercentile(target, context, (one) =>
-      buildForClients(name, one, context.use, context.disturbances),
-    );
+    const check = forEachPercentile(target, context, (one) => buildForClients(name, one, context.use, context));
     return [declared(forAllClients(name, target, check, context), name)];
   }
   // Repros store these titles, so they must not change.
@@ -175,9 +182,7 @@ function scopedCheck(check: string, scope: string, target: unknown, context: Con
       withOwnFaults(named, callees.build({ ...context, name, component: named, endpoint, target: one }), context),
     );
   if (buildForClients !== undefined) {
-    const clientCheck = forEachPercentile(target, context, (one) =>
-      buildForClients(name, one, context.use, context.disturbances),
-    );
+    const clientCheck = forEachPercentile(target, context, (one) => buildForClients(name, one, context.use, context));
     const clients = refsOf(context, scope);
     const own = withWork(check, target, context.use({ forClients }).forClients(clients, clientCheck), context, clients);
     return withOwnFaults(named, own, context);
@@ -206,7 +211,10 @@ function metricsCheck(scope: string, limits: readonly Objective[], { use }: Topo
 export function buildChecks({ checks, run }: Design, topology: Topology, ledger: RequestLedger): readonly Check[] {
   const disturbances = disturbancesOf(topology, run);
   const subsystems = [...topology.components.values()].some(isLegacy) ? [] : subsystemsOf(topology);
-  const context = { ...topology, routes: new Routes(topology.components), ledger, disturbances, subsystems };
+  const reductions = reductionTimes(topology, run);
+  const expectsRejections = hasExpectedRejections(topology);
+  const routes = new Routes(topology.components);
+  const context = { ...topology, routes, ledger, disturbances, reductions, expectsRejections, subsystems };
   return checks.flatMap(({ name, value }) => {
     const targets = targetsOf(value);
     if (name === METRICS.key)

@@ -73,6 +73,16 @@ function linkEnd(name: string, other: string, components: Topology['components']
   return names.some((one) => other === one || other.startsWith(`${one}.`)) ? [name] : names;
 }
 
+/** A fault may name instances that only another variant has. It is dropped if that leaves it nothing to affect. */
+function lacksOneSide(fault: FaultDesign, nodesNamed: NodesNamed): boolean {
+  const { target } = faultTypeOf(fault);
+  const exists = (name: string): boolean => nodesNamed(name).length > 0;
+  const groups = fault.on.map((one) => [one].flat());
+  if (target === 'pairs') return !groups.some((pair) => pair.every(exists));
+  if (target === 'link' || target === 'sides') return !groups.every((side) => side.some(exists));
+  return target === 'together' && !groups.flat().some(exists);
+}
+
 /** @throws ConfigError if the engine rejects a fault. The error names the fault's line in the design. */
 export function buildFaults(design: Design, { components }: Topology): readonly Fault[] {
   const nodesNamed: NodesNamed = (name) => (STEP_TARGETS.includes(name) ? [name] : nodesAt(name, components));
@@ -83,6 +93,7 @@ export function buildFaults(design: Design, { components }: Topology): readonly 
     const fields = engineFields(kind, { ...defaults, ...values });
     const steps = { after: engineStep(values['after'], nodesNamed), until: engineStep(values['until'], nodesNamed) };
     const resolved = withHosted(onMachines(fault, components), components, nodesNamed);
+    if (lacksOneSide(resolved, nodesNamed)) return [];
     return targetsOf(resolved, components, nodesNamed).map((target, nth) => {
       // Each instance of a component gets a fault of its own.
       const id = nth === 0 || values['id'] === undefined ? values['id'] : `${String(values['id'])}:${nth + 1}`;

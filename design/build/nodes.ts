@@ -22,7 +22,7 @@ import {
   type UseModels,
 } from '../framework/site.ts';
 import { pathTo } from '../framework/validation.ts';
-import { BETWEEN_REGIONS, BETWEEN_ZONES, LATENCY, WITH } from '../language/top-level.ts';
+import { BETWEEN_REGIONS, BETWEEN_ZONES, LATENCY, RESET_ON_CRASH, WITH } from '../language/top-level.ts';
 import { expandComponents, nodeIdsOf } from '../language/topology.ts';
 import { buildOperator } from './actions.ts';
 import { locatedError } from './located-error.ts';
@@ -45,6 +45,7 @@ export function networkOf(design: Design): object {
   return {
     transport: 'stream',
     connections: 'pooled',
+    ...(valueOf({ values }, RESET_ON_CRASH) && { resetOnCrash: true }),
     ...defined({
       latency: values[LATENCY.key],
       betweenZones: between(BETWEEN_ZONES),

@@ -1,7 +1,12 @@
 /** Builds the register histories of a store: the one that its callers saw, and the one that clients saw through caches and queues. */
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, NEVER, type Micros, type NodeRef, type Operation } from '../../sim/index.ts';
-import { DECLINED, type ComponentRequest, type ComponentResponse } from '../../models/base/component-request.ts';
+import {
+  DECLINED,
+  UNKNOWN_VALUE,
+  type ComponentRequest,
+  type ComponentResponse,
+} from '../../models/base/component-request.ts';
 import { isAcknowledged, requestOf, type ReceivedCall } from '../observation/received-calls.ts';
 import { appliedBy, plainWrites } from '../observation/store-writes.ts';
 
@@ -86,16 +91,17 @@ export function clientAccesses(
   }
   return operations.flatMap((op) => {
     const [node, isRead] = [clientNodeOf(op), op.f === 'read'];
-    const request = requests.get(isRead ? [node, op.key, op.completedAt, op.output].join('\n') : op.input);
+    const output = isRead && op.output === DECLINED ? UNKNOWN_VALUE : op.output;
+    const request = requests.get(isRead ? [node, op.key, op.completedAt, output].join('\n') : op.input);
     if (request === undefined || op.background === true) return [];
     return {
       f: isRead ? 'read' : 'write',
       id: request.operation ?? '',
       caller: op.client,
       key: op.key,
-      value: isRead ? op.output : op.input,
+      value: isRead ? output : op.input,
       from: op.invokedAt,
-      to: op.outcome === 'ok' && op.output !== DECLINED ? op.completedAt : Infinity,
+      to: op.outcome === 'ok' && output !== DECLINED ? op.completedAt : Infinity,
       op,
       route: routeOf.get(`${node}\n${request.endpoint ?? ''}`),
     };

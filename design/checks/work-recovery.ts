@@ -2,10 +2,12 @@
 import { className, covers, shardOfNode } from '../../sim/history/request-classes.ts';
 import {
   checkOptions,
+  disturbedSpan,
   durationText,
   instantText,
   ms,
   s,
+  withDisturbances,
   type Check,
   type Micros,
   type NodeRef,
@@ -13,7 +15,7 @@ import {
   type RunView,
   type Stall,
   type Verdict,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { ConsumerProgress } from '../ledger/consumer-progress.ts';
 import type { Timeline } from '../ledger/progress.ts';
 import type { RequestLedger } from '../ledger/request-ledger.ts';
@@ -34,6 +36,11 @@ export interface WorkRecoveryOptions {
    * @defaultValue All work is checked.
    */
   readonly clients?: readonly NodeRef[];
+  /**
+   * The times at which capacity is lowered, in µs. Work must resume after those too.
+   * @defaultValue None.
+   */
+  readonly reductions?: readonly Micros[];
 }
 
 const OPTIONS: OptionFields<WorkRecoveryOptions> = {
@@ -41,6 +48,7 @@ const OPTIONS: OptionFields<WorkRecoveryOptions> = {
   within: 'the longest recovery time',
   subscriptions: true,
   clients: true,
+  reductions: true,
 };
 
 /** With less new work than this, a stall can be a few failed or long jobs. */
@@ -84,13 +92,19 @@ function findingOf(timeline: Timeline, view: RunView, start: Micros, within: Mic
 
 const roundedText = (time: Micros): string => durationText(Math.round(time / ms(100)) * ms(100));
 
-function verdictOf({ check, kind }: Verdict, finding: Finding, start: Micros, within: Micros): Verdict {
+function verdictOf(
+  { check, kind }: Verdict,
+  finding: Finding,
+  start: Micros,
+  within: Micros,
+  cause: 'fault' | 'disturbance',
+): Verdict {
   const { timeline, stall, status } = finding;
   const time = stall.until === Infinity ? null : stall.until - start;
   const until = time === null ? 'the end of the run' : instantText(stall.until);
   const fact = `no ${className(timeline.of)} were processed from ${instantText(stall.from)} to ${until}`;
   if (status === 'undecided') return { check, kind, status, message: `${fact}; make the run longer` };
-  const message = `work did not resume within ${roundedText(within)} after the last fault: ${fact}`;
+  const message = `work did not resume within ${roundedText(within)} after the last ${cause}: ${fact}`;
   return {
     check,
     kind,
@@ -127,22 +141,35 @@ function readConsumer(view: RunView, subscription: Subscription): () => readonly
  * This covers the work that successful requests owe through a queue, a log, an outbox or an asynchronous call.
  */
 export function withWorkRecovery(options: WorkRecoveryOptions, check: Check): Check {
-  const { ledger, within, clients, subscriptions = [] } = checkOptions(options, OPTIONS, 'withWorkRecovery');
+  const {
+    ledger,
+    within,
+    clients,
+    subscriptions = [],
+    reductions = [],
+  } = checkOptions(options, OPTIONS, 'withWorkRecovery');
   const isChecked = ({ client }: Timeline): boolean => clients?.some(({ id }) => id === client) ?? true;
+  const span = disturbedSpan(
+    reductions.map((at) => ({ at })),
+    'withWorkRecovery.reductions',
+  );
   return {
     ...check,
     begin(view) {
       const readers = [ledger.readProgress(view), ...subscriptions.map((one) => readConsumer(view, one))];
       let timelines: readonly Timeline[] | undefined;
       const run = check.begin(view);
-      const withWork = (verdict: Verdict): Verdict => {
-        const start = view.healedAt ?? view.recoveryFrom;
-        if (verdict.status === 'violated' || view.firstFaultAt === undefined || start === undefined) return verdict;
+      const after = (verdict: Verdict, disturbed: RunView): Verdict => {
+        const start = disturbed.healedAt ?? disturbed.recoveryFrom;
+        if (verdict.status === 'violated' || disturbed.firstFaultAt === undefined || start === undefined)
+          return verdict;
         timelines ??= readers.flatMap((read) => read()).filter(isChecked);
-        const finding = worstFinding(timelines.flatMap((timeline) => findingOf(timeline, view, start, within)));
+        const finding = worstFinding(timelines.flatMap((timeline) => findingOf(timeline, disturbed, start, within)));
         if (finding === undefined || finding.status === verdict.status) return verdict;
-        return verdictOf(verdict, finding, start, within);
+        return verdictOf(verdict, finding, start, within, disturbed === view ? 'fault' : 'disturbance');
       };
+      const withWork = (verdict: Verdict): Verdict =>
+        span === undefined ? after(verdict, view) : after(after(verdict, view), withDisturbances(view, span));
       let responses: Verdict;
       return {
         ...run,

@@ -35,7 +35,7 @@ import { BACKOFF, CALL_TIMEOUT, downstreamCalls, onlyCall, RETRIES } from '../fr
 import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
 import { initialInstances, withController } from '../framework/controller.ts';
 import { listedCacheProblems } from '../framework/listed-caches.ts';
-import { preset } from '../framework/preset.ts';
+import type { Preset } from '../framework/preset.ts';
 import { CALL_READ_FROM, isProxy } from '../framework/replication.ts';
 import { CAPACITY, CLOCK, clockOptionOf, CORES, cpuOf, instancesField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
@@ -158,7 +158,7 @@ const scaleCache: ActionHandler = {
   steps: (action, { name }) => [{ label: `scale ${name} to ${valueOf(action, NEW_SCALE)}`, orders: [] }],
 };
 
-const REDIS = preset({
+const REDIS: Preset = {
   name: 'redis',
   product: 'Redis 7',
   source: 'https://redis.io/docs/latest/commands/expire/',
@@ -168,7 +168,7 @@ const REDIS = preset({
     'There are no snapshots and no replicas, so a restarted node is empty.',
     'Callers shard the keys, and `scale` copies none; Redis Cluster migrates them.',
   ],
-});
+};
 
 const COMMON: Omit<ComponentType, 'build'> = {
   ...term('cache', { synonyms: ['redis', 'memcached'] }),

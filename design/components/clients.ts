@@ -20,6 +20,7 @@ import {
 import { ABSENT, FOREVER, forever, isDisabled, never, noLimit, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, distribution, period } from '../core/value-types.ts';
+import { hasExpectedRejections } from '../framework/expected-rejections.ts';
 import { hashesUsers } from '../framework/backend-choice.ts';
 import { CALL_CACHE, CLIENT_CALL_OPTIONS, clientCallOptions, onlyCall, routingTo } from '../framework/calls.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
@@ -120,7 +121,11 @@ export const CLIENTS: ComponentType = {
       isSet(component, USERS) && [...site.components.values()].some((one) => hashesUsers(one) || limitsUsers(one));
     return asNode({
       actor: use.client<ComponentProtocol>({
-        ...use.requestMix({ ...requestMixOptions(component, site), ...(namesUsers && { users: 'workload' }) }),
+        ...use.requestMix({
+          ...requestMixOptions(component, site),
+          ...(namesUsers && { users: 'workload' }),
+          ...(hasExpectedRejections(site) && { marksDeclinedReads: true }),
+        }),
         target: callee.type.locator?.<ComponentProtocol>(callee, site) ?? refsOf<ComponentProtocol>(site, call.to),
         ...routingTo(call, site),
         ...clientCallOptions(call, site),

@@ -315,7 +315,11 @@ export const LOAD_BALANCER: ComponentType = {
   picksOneCallee: true,
   routes: isRouted,
   endpoints: (component) => valueOf(component, ROUTES)?.map(([name]) => name) ?? [],
-  probes: { needs: () => true, failsOver: true },
+  probes: {
+    needs: () => true,
+    failsOver: true,
+    passesOnErrors: (one) => isOff(valueOf(one, OUTLIER_DETECTION) ?? { isOff: true }),
+  },
   usage,
   optimism(component, all) {
     const optimism = retriesFailures(RETRY_ON, 'retried', component, all);

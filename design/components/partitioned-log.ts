@@ -9,7 +9,7 @@ import { transactionCoordinator } from '../../models/log/transaction-coordinator
 import { noEffectIf, pathTo, problemIf, type Inconsistency } from '../framework/validation.ts';
 import { loggedMessages } from '../observation/state-readers.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
-import { isLegacy } from '../core/legacy.ts';
+import { isLegacy, isUpTo07 } from '../core/legacy.ts';
 import { term } from '../core/terms.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
@@ -188,6 +188,7 @@ export const PARTITIONED_LOG: ComponentType = {
             replicationFactor: replicaCount(log),
             ...defined({ racks: racksOf(log) }),
             sessionTimeout: valueOf(log, BROKER_SESSION),
+            ...(log.preset === KAFKA.name && !isUpTo07(log) && { waitsForSession: true }),
             uncleanElection: valueOf(log, UNCLEAN_ELECTION),
             minInSync: valueOf(log, MIN_IN_SYNC) ?? Math.min(2, replicaCount(log)),
           }),

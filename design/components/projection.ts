@@ -3,8 +3,9 @@ import { latestValues } from '../../models/event-sourcing/latest-values.ts';
 import { ASKED } from '../../models/event-sourcing/stored-event.ts';
 import { projectedEvents } from '../observation/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
+import { MAX_DURATION } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
-import { oneOf } from '../core/value-types.ts';
+import { duration, oneOf } from '../core/value-types.ts';
 import { serviceTimeField, sourceField } from '../framework/standard-fields.ts';
 import { linearizabilityCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
@@ -18,11 +19,16 @@ const GAPS = field(
   { default: 'tracked' },
 );
 const EVENT_TIME = serviceTimeField('The CPU time of one event.', '20us');
+const LAG = field('lag', duration, 'The least time from an event to its application, as behind a poller or a broker.', {
+  default: '0',
+  synonyms: ['delay'],
+  limit: MAX_DURATION,
+});
 
 export const PROJECTION: ComponentType = {
   ...term('projection', { synonyms: ['read model'] }),
   description: 'A CQRS read model that serves the latest value of each key in an event store. It rejects writes.',
-  fields: [SOURCE, GAPS, EVENT_TIME],
+  fields: [SOURCE, GAPS, EVENT_TIME, LAG],
   consumes: SOURCE,
   lag: (component, topology) => ({ from: [refOf(topology, valueOf(component, SOURCE))] }),
   holding(subject) {
@@ -38,6 +44,13 @@ export const PROJECTION: ComponentType = {
     type: ASKED,
   }),
   storesValues: true,
+  optimism: () => ({
+    field: LAG,
+    off: '100ms',
+    claim: 'applies each event at once',
+    checks: /^(reads|read your writes|monotonic reads|queue delay)\b/,
+    counter: 'applied',
+  }),
   checks: {
     reads: linearizabilityCheck((subject) => ({ writtenAt: [refOf(subject, valueOf(subject.component, SOURCE))] })),
   },
@@ -47,6 +60,7 @@ export const PROJECTION: ComponentType = {
         store: refOf(site, valueOf(component, SOURCE)),
         gaps: valueOf(component, GAPS),
         serviceTime: valueOf(component, EVENT_TIME),
+        ...(valueOf(component, LAG) > 0 && { lag: valueOf(component, LAG) }),
       }),
     }),
 };

@@ -14,7 +14,7 @@ import type { Component, ComponentType } from '../framework/component-type.ts';
 import { DEAD_LETTER_QUEUE, deadLetterQueueOf } from '../framework/dead-letters.ts';
 import { consumedBy } from '../framework/routes.ts';
 import { deduplicates, deduplicationField, EFFECT_CHECKS } from '../framework/optimism.ts';
-import { preset } from '../framework/preset.ts';
+import type { Preset } from '../framework/preset.ts';
 import { asNode, defined, refOf, refsOf, type Topology } from '../framework/site.ts';
 import { pathTo, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import type { QueueBacklog } from '../ledger/backlog.ts';
@@ -48,14 +48,14 @@ const PRIORITIES = field(
   'Whether messages are delivered by the `priority` of their request, 0 first, instead of in order of arrival. A job in progress is never preempted.',
   { default: 'no', synonyms: ['priority'] },
 );
-const ORDERED = field(
+export const ORDERED = field(
   'ordered',
   yesOrNo,
   'Whether the messages of each key are delivered one at a time and in order, as in an SQS FIFO queue. A failing message blocks its key.',
   { default: 'no', synonyms: ['fifo'] },
 );
 
-const DEDUPLICATION = deduplicationField(
+export const DEDUPLICATION = deduplicationField(
   'Whether publishes with the same idempotency key become one message. With `no`, a retry adds a message, and so does each component that publishes for the same request.',
 );
 const MAX_LENGTH = field(
@@ -66,20 +66,22 @@ const MAX_LENGTH = field(
 );
 const STEP_TIME = optionalServiceTimeField('The CPU time of each operation on a message.');
 
-const SQS = preset({
+export const SQS: Preset = {
   name: 'sqs',
   product: 'Amazon SQS',
   source: 'https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_CreateQueue.html',
   values: [
     { field: VISIBILITY_TIMEOUT, text: '30s', setting: 'VisibilityTimeout' },
     { field: MAX_ATTEMPTS, text: 'unlimited', setting: 'RedrivePolicy', unless: DEAD_LETTER_QUEUE },
+    { field: MAX_ATTEMPTS, text: '10', setting: 'maxReceiveCount', when: DEAD_LETTER_QUEUE, isSince08: true },
     { field: DEDUPLICATION, text: 'no', setting: 'FifoQueue', unless: ORDERED },
   ],
   differences: [
     'The queue is one node, and its messages never expire.',
     'It never repeats or reorders a message by itself.',
+    'A FIFO queue accepts more than 300 single sends per second, and deduplicates for longer than 5 minutes. A run that depends on either gets a warning.',
   ],
-});
+};
 
 /** Returns the names of a queue, its dead-letter queue, that one's dead-letter queue and so on, each once. */
 function deadLetterChain(queue: Component, components: ReadonlyMap<string, Component>): readonly string[] {

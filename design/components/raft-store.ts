@@ -9,7 +9,7 @@ import { period } from '../core/value-types.ts';
 import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
-import { preset } from '../framework/preset.ts';
+import type { Preset } from '../framework/preset.ts';
 import { leaderChecks } from '../framework/replica-checks.ts';
 import { roundTripOf } from '../framework/replication.ts';
 import { asNode, defined, refOf, refsOf, WARM_UP } from '../framework/site.ts';
@@ -52,7 +52,7 @@ const HEARTBEAT = field('heartbeat interval', period, 'The time between two hear
 
 const USUAL_TIMEOUT = ms(300);
 
-const ETCD = preset({
+const ETCD: Preset = {
   name: 'etcd',
   product: 'etcd 3.5',
   source: 'https://etcd.io/docs/v3.5/tuning/',
@@ -65,7 +65,7 @@ const ETCD = preset({
     'A retried write is applied once.',
     'There are no leases, watches, snapshots or changes of members.',
   ],
-});
+};
 
 /** A preset's interval gives way to an election timeout that is too short for it. */
 function heartbeatOf(store: Component): Micros {

@@ -33,7 +33,7 @@ import { asNode, defined, refOrRefs, refsOf, type Site, type Topology } from '..
 import { CLOCK, clockOptionOf, INSTANCES } from '../framework/standard-fields.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
-const RATE = field(
+export const RATE = field(
   'rate',
   steppedLimit,
   'The rate at which requests are admitted. Its period is also the length of a window. Each later step is a `set limit` action.',

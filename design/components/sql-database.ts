@@ -5,6 +5,7 @@ import { transactionalStore } from '../../models/isolation/transactional-store.t
 import { REPLICA_CHECKS } from '../framework/replica-checks.ts';
 import { storedRows } from '../observation/state-readers.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
+import { isUpTo07 } from '../core/legacy.ts';
 import { namedRecords, record } from '../core/record-types.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, type ValueType } from '../core/value-types.ts';
@@ -20,9 +21,16 @@ import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.t
 import { failOver } from '../framework/action-handlers.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
-import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
+import {
+  asksForFailoverManager,
+  REPLICAS,
+  REPLICATION,
+  replicationOptions,
+  replicationProblems,
+  SEMI_SYNC_TIMEOUT,
+} from '../framework/replication.ts';
 import { retryHandlingOf, STORE_DEDUPLICATION, storeOptimism, withDeduplication } from '../framework/optimism.ts';
-import { preset } from '../framework/preset.ts';
+import type { Preset } from '../framework/preset.ts';
 import { asNode, defined } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
 import { ENDPOINTS, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
@@ -62,25 +70,57 @@ const MAX_CONNECTIONS = field(
   { default: '100', key: 'connections' },
 );
 
-const MYSQL = preset({
+const FAILOVER_DIFFERENCE =
+  'An operator promotes a replica after `failover`. The product needs a separate tool for that.';
+
+const POSTGRES: Preset = {
+  name: 'postgres',
+  spellings: ['postgresql'],
+  product: 'PostgreSQL 17',
+  source: 'https://www.postgresql.org/docs/17/warm-standby.html#SYNCHRONOUS-REPLICATION',
+  values: [{ field: MAX_CONNECTIONS, text: '100', setting: 'max_connections' }],
+  differences: [
+    'A synchronous commit blocks while its standby is down. With a time for `failover`, a `failover policy` or `strict`, a failover manager such as Patroni is assumed instead.',
+    'Reads see a blocked commit. A promoted or restarted primary waits only for the standbys that have connected to it.',
+    FAILOVER_DIFFERENCE,
+  ],
+};
+
+const MYSQL: Preset = {
   name: 'mysql',
   product: 'MySQL 8.4',
   source: 'https://dev.mysql.com/doc/refman/8.4/en/server-system-variables.html',
-  values: [{ field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' }],
+  values: [
+    { field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' },
+    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_source_timeout', isSince08: true },
+  ],
   differences: [
+    'Reads see a commit while it waits for a `semi-sync` replica, as with the wait point AFTER_COMMIT.',
+    FAILOVER_DIFFERENCE,
     "Isolation levels and their default are PostgreSQL's, except that `repeatable read` allows lost updates, as in InnoDB.",
   ],
-});
+};
 
-const MARIADB = preset({
+const MARIADB: Preset = {
   name: 'mariadb',
   product: 'MariaDB 11.8',
   source: 'https://mariadb.com/docs/server/server-management/variables-and-modes/server-system-variables',
-  values: [{ field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' }],
+  values: [
+    { field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' },
+    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_master_timeout', isSince08: true },
+  ],
   differences: [
+    FAILOVER_DIFFERENCE,
     "Isolation levels and their default are PostgreSQL's. Use `mysql` if innodb_snapshot_isolation is off, the default before 11.6.2.",
   ],
-});
+};
+
+/** Without a failover manager, nothing removes a silent standby from `synchronous_standby_names`. */
+const blocksCommits = (database: Component): boolean =>
+  database.preset === POSTGRES.name &&
+  valueOf(database, REPLICAS)?.mode !== 'async' &&
+  !asksForFailoverManager(database) &&
+  !isUpTo07(database);
 
 function isolatesUpdates(database: Component): boolean {
   const level = valueOf(database, ISOLATION);
@@ -115,9 +155,10 @@ export const SQL_DATABASE: ComponentType = {
     SHARDS,
     SHARDING,
     ...REPLICATION,
+    SEMI_SYNC_TIMEOUT,
     STORE_DEDUPLICATION,
   ],
-  presets: [MYSQL, MARIADB],
+  presets: [POSTGRES, MYSQL, MARIADB],
   storesValues: true,
   isolatesUpdates,
   endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),
@@ -140,7 +181,11 @@ export const SQL_DATABASE: ComponentType = {
       ...(needsChangeFeed(component, site) ? { changeFeed: true } : {}),
     };
     const store = isSet(component, REPLICAS)
-      ? use.replicatedDatabase({ ...replicationOptions(component, site, options.serviceTime), ...options })
+      ? use.replicatedDatabase({
+          ...replicationOptions(component, site, options.serviceTime),
+          ...(blocksCommits(component) && { onReplicaLoss: 'block', maxWait: site.duration }),
+          ...options,
+        })
       : use.transactionalStore(options);
     return asNode({ ...cpuOf(component), actor: withDeduplication(store, component, site) });
   },

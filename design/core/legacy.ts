@@ -1,7 +1,17 @@
-/** The repros of releases up to 0.6.0 build their designs as those releases did. */
+/** The repros of earlier releases build their designs as those releases did. */
 import type { ComponentDesign, Design } from './design.ts';
 
 const LEGACY = 'legacy';
+const UP_TO_0_7 = 'legacy 0.7';
+
+/** Marks each component for `isUpTo07`. */
+export const asUpTo07 = (design: Design): Design => ({
+  ...design,
+  components: design.components.map((one) => ({ ...one, values: { ...one.values, [UP_TO_0_7]: true } })),
+});
+
+/** Returns whether a component must behave as in release 0.7.0, or in an earlier one. */
+export const isUpTo07 = ({ values }: Pick<ComponentDesign, 'values'>): boolean => values[UP_TO_0_7] === true;
 
 /** Removes the presets, marks each component for `isLegacy`, and reads `kill` as `crash`. */
 export const asLegacy = (design: Design): Design => ({

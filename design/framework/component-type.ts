@@ -212,6 +212,8 @@ export interface CallRules {
 export interface ProbeRules {
   /** Returns whether a read depends on a callee. By default it does, unless the call is optional or not made for reads. */
   needs?(callee: Component): boolean;
+  /** Returns whether it keeps using a callee that responds with the errors of its own dependencies. */
+  passesOnErrors?(component: Component): boolean;
   /** Whether it tries another instance of a callee after a failure. By default it does if the call has retries. */
   readonly failsOver?: boolean;
 }

@@ -8,7 +8,7 @@ import { FOREVER, forever, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, duration, oneOf, period, yesOrNo } from '../core/value-types.ts';
 import { deduplicationField } from './optimism.ts';
-import { preset } from './preset.ts';
+import type { Preset } from './preset.ts';
 
 /** Heartbeats and fetches follow from the timers, so shorter ones would flood a run. */
 const timerValue = {
@@ -153,7 +153,7 @@ export const MAX_POLL_RECORDS = field('max poll records', count, 'The maximum nu
 /** The timers that decide how soon another node takes over. */
 export const FAILOVER_TIMERS: readonly Field<Micros>[] = [BROKER_SESSION, REPLICA_LAG, SESSION, HEARTBEAT];
 
-export const KAFKA = preset({
+export const KAFKA: Preset = {
   name: 'kafka',
   product: 'Apache Kafka 4.1',
   source: 'https://kafka.apache.org/41/configuration/',
@@ -175,9 +175,9 @@ export const KAFKA = preset({
   differences: [
     'A topic has 2 partitions and 3 replicas by default, where Kafka has 1 of each.',
     'The idempotent producer drops its own repeats, but not those of its caller. Its attempts time out after 1.5 s instead of 30 s.',
-    'Brokers have no controlled shutdown, no retention and no preferred leader election.',
+    'Brokers have no retention and no preferred leader election. They have no controlled shutdown either, so each restart waits for the old session to expire.',
     'The controller and the coordinators run on the brokers, move without a delay, and lose no offsets.',
     'A new group starts at the earliest offset after 300 ms. Rebalances are eager, and a batch comes from one partition.',
     'A group without `calls` is transactional by default.',
   ],
-});
+};

@@ -1,6 +1,7 @@
 /** A preset is a product's name that selects a component type together with that product's defaults. */
 import type { ComponentDesign, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
+import { isUpTo07 } from '../core/legacy.ts';
 
 export interface PresetValue {
   /** A field of the type, or of the components that consume it. */
@@ -11,11 +12,17 @@ export interface PresetValue {
   readonly setting: string;
   /** The value does not apply to a component that switches this field on. */
   readonly unless?: Field;
+  /** The value applies only to a component that switches this field on. */
+  readonly when?: Field;
+  /** Set if the repros of release 0.7.0 run without it. */
+  readonly isSince08?: true;
 }
 
-interface Product {
+export interface Preset {
   /** One of the synonyms of the type. */
   readonly name: string;
+  /** Its other spellings among them. */
+  readonly spellings?: readonly string[];
   /** The product and its version, such as `etcd 3.5`. */
   readonly product: string;
   /** The address of the documentation that gives the values. */
@@ -25,20 +32,15 @@ interface Product {
   readonly differences: readonly string[];
 }
 
-export interface Preset extends Product {
-  /** The parsed values, by the keys of their fields. */
-  readonly defaults: Values;
-}
+const isOn = (field: Field, { values }: ComponentDesign): boolean => Boolean(values[field.key]);
 
-export const preset = (product: Product): Preset => ({
-  ...product,
-  defaults: Object.fromEntries(
-    product.values.map(({ field, text }) => [field.key, field.keywords?.[text] ?? field.type.parse(text)]),
-  ),
-});
-
-/** Returns the defaults that apply to one component. */
-export function defaultsFor({ values, defaults }: Preset, component: ComponentDesign): Values {
-  const applied = values.filter(({ unless }) => unless === undefined || !component.values[unless.key]);
-  return Object.fromEntries(applied.map(({ field: { key } }) => [key, defaults[key]]));
+/** Returns the parsed defaults that apply to one component, by the keys of their fields. */
+export function defaultsFor({ values }: Preset, component: ComponentDesign): Values {
+  const applied = values
+    .filter(({ unless }) => unless === undefined || !isOn(unless, component))
+    .filter(({ when }) => when === undefined || isOn(when, component))
+    .filter(({ isSince08 }) => !(isSince08 && isUpTo07(component)));
+  return Object.fromEntries(
+    applied.map(({ field, text }) => [field.key, field.keywords?.[text] ?? field.type.parse(text)]),
+  );
 }

@@ -1,18 +1,28 @@
 /** Primary-replica replication with failover, for the component types that support it. */
-import { ms, type Distribution, type Micros } from '../../sim/index.ts';
+import { ms, s, type Distribution, type Micros } from '../../sim/index.ts';
 import { failoverOperator } from '../../models/replication/failover-operator.ts';
 import type { ReplicaProtocol } from '../../models/replication/replica-protocol.ts';
 import type { CallDesign } from '../core/design.ts';
-import { field, isSet, valueOf, type Field } from '../core/field.ts';
+import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
+import { isUpTo07 } from '../core/legacy.ts';
 import { upTo } from '../core/limits.ts';
-import { ABSENT, none } from '../core/special-values.ts';
+import { ABSENT, FOREVER, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
-import { after, distribution, duration, oneOf, replicaSet, yesOrNo, type ReplicaSet } from '../core/value-types.ts';
+import {
+  after,
+  distribution,
+  duration,
+  oneOf,
+  period,
+  replicaSet,
+  yesOrNo,
+  type ReplicaSet,
+} from '../core/value-types.ts';
 import { locationOf, regionsOf } from './placement.ts';
 import { instancesOf, ZONES } from './standard-fields.ts';
 import type { Component } from './component-type.ts';
-import { asNode, defined, refsOf, type AnyNodeOptions, type Site } from './site.ts';
-import { pathTo, pathToCall, problemIf, type Inconsistency, type Validation } from './validation.ts';
+import { asNode, defined, refsOf, WARM_UP, type AnyNodeOptions, type Site } from './site.ts';
+import { noEffectIf, pathTo, pathToCall, problemIf, type Inconsistency, type Validation } from './validation.ts';
 
 export const REPLICAS = field(
   'replicas',
@@ -27,7 +37,7 @@ export const REPLICAS = field(
 const FAILOVER = field(
   'failover',
   after,
-  'A replica is promoted when no primary has responded for this time. A primary that restarts sooner resumes, after an outage of at least 500ms.',
+  'A replica is promoted when no primary has responded for this time. A primary that restarts sooner resumes, after an outage of about 500ms, or of this time if it is shorter.',
   {
     default: '500ms',
     synonyms: ['failover timeout'],
@@ -50,6 +60,12 @@ const STRICT = field(
   yesOrNo,
   'Whether a primary with too few synchronous replicas rejects writes instead of continuing alone.',
   { default: 'no' },
+);
+export const SEMI_SYNC_TIMEOUT = field(
+  'semi sync timeout',
+  period,
+  'The time for which a commit waits for a `semi-sync` replica. The primary then continues asynchronously, and a failover can lose those writes.',
+  { absent: 'the operator drops a silent replica, and does not promote it' },
 );
 export const REPLICATION_LAG = field(
   'replication lag',
@@ -128,6 +144,23 @@ function readOptions(component: Component, { components }: Site, serviceTime: Di
   return { readFrom, ...defined({ applyTime: valueOf(component, APPLY_TIME) ?? serviceTime }) };
 }
 
+/** Returns the `semi sync timeout`, if it applies. */
+const semiSyncTimeoutOf = (component: Component): Micros | undefined =>
+  valueOf(component, REPLICAS)?.mode === 'semi-sync' && hasOperator(component) && !valueOf(component, STRICT)
+    ? valueOf(component, SEMI_SYNC_TIMEOUT)
+    : undefined;
+
+function semiSyncOptions(component: Component): { readonly semiSyncTimeout?: Micros; readonly maxWait?: Micros } {
+  const semiSyncTimeout = semiSyncTimeoutOf(component);
+  return semiSyncTimeout === undefined ? {} : { semiSyncTimeout, maxWait: semiSyncTimeout + s(1) };
+}
+
+/** Returns whether a design says who promotes a replica, when, or what the primary does without one. */
+export const asksForFailoverManager = (component: Component): boolean =>
+  isSet(component, FAILOVER_POLICY) ||
+  isSet(component, STRICT) ||
+  (givenValue(component, FAILOVER) ?? FOREVER) < FOREVER;
+
 /** Returns the model options of a component that has `replicas`. */
 export function replicationOptions(component: Component, site: Site, serviceTime: Distribution | undefined) {
   const { mode } = valueOf(component, REPLICAS) as ReplicaSet;
@@ -135,7 +168,11 @@ export function replicationOptions(component: Component, site: Site, serviceTime
   const lease = roundTripOf(component, site) + ms(120);
   const electionTimeout = Math.max(lease + ms(60), valueOf(component, FAILOVER));
   const failover = valueOf(component, FAILOVER_POLICY) === 'majority' ? 'quorum' : 'naive';
+  // A design describes a group that is running when the clients start. An election takes three round trips.
+  const electedAt = (hasOperator(component) ? lease + ms(60) : electionTimeout) + 3 * roundTripOf(component, site);
   return {
+    ...(electedAt + ms(100) >= WARM_UP && !isUpTo07(component) && { startsAtOnce: true }),
+    ...semiSyncOptions(component),
     nodes: refsOf<ReplicaProtocol>(site, component.name),
     replication: mode,
     onReplicaLoss: mode !== 'async' && valueOf(component, STRICT) ? 'read-only' : 'continue',
@@ -164,7 +201,8 @@ export function operatorNode(component: Component, site: Site): AnyNodeOptions {
   const isHome = (_node: unknown, i: number): boolean => locationOf(component, i).region === home;
   const actor = site.use({ failoverOperator }).failoverOperator({
     nodes: [...all.filter(isHome), ...all.filter((node, i) => !isHome(node, i))],
-    replication: (valueOf(component, REPLICAS) as ReplicaSet).mode,
+    replication:
+      semiSyncTimeoutOf(component) === undefined ? (valueOf(component, REPLICAS) as ReplicaSet).mode : 'async',
     failoverAfter: valueOf(component, FAILOVER),
     ...(spansRegions(component) ? { timeout: roundTripOf(component, site) + ms(100) } : {}),
   });
@@ -189,6 +227,11 @@ export function replicationProblems(component: Component, design: Validation): r
       isSet(component, REPLICATION_LAG) && valueOf(component, REPLICAS)?.mode !== 'async',
       pathTo(component, REPLICATION_LAG),
       'only asynchronous replicas have a replication lag; set `replicas: 1, async`',
+    ),
+    ...noEffectIf(
+      isSet(component, SEMI_SYNC_TIMEOUT) && semiSyncTimeoutOf(component) === undefined,
+      pathTo(component, SEMI_SYNC_TIMEOUT),
+      'it needs `semi-sync` replicas and an operator, without `strict`; set `replicas: 1, semi-sync`',
     ),
     ...problemIf(
       isSet(component, APPLY_TIME) && replicationModes(component, design).length === 0,

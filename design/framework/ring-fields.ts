@@ -7,7 +7,7 @@ import { FOREVER, forever, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, every, oneOf, period, rateLimit, yesOrNo } from '../core/value-types.ts';
 import { OFF } from './call-fields.ts';
-import { preset } from './preset.ts';
+import type { Preset } from './preset.ts';
 import { instancesField, optionalServiceTimeField } from './standard-fields.ts';
 
 export const MAX_NODES = 100;
@@ -186,7 +186,7 @@ export const STREAMING_RATE = field(
   },
 );
 
-export const CASSANDRA = preset({
+export const CASSANDRA: Preset = {
   name: 'cassandra',
   product: 'Apache Cassandra 4.1',
   source: 'https://cassandra.apache.org/doc/4.1/cassandra/configuration/cass_yaml_file.html',
@@ -213,4 +213,4 @@ export const CASSANDRA = preset({
     'Callers are not token-aware, but only replicas spend the `service time`.',
     'Nodes join together and without the ring delay of 30 s, and have 32 random tokens instead of 16 balanced ones.',
   ],
-});
+};

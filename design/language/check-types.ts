@@ -1,4 +1,5 @@
 /** The checks that a YAML design can list. Their names are also the titles of verdicts, which repros store. */
+import { DECLINED } from '../../models/base/component-request.ts';
 import {
   availabilitySlo,
   errorRateSlo,
@@ -55,7 +56,7 @@ type RequestCheck = (
   name: string,
   target: unknown,
   use: UseModels,
-  disturbances?: readonly PlannedDisturbance[],
+  design?: { readonly disturbances: readonly PlannedDisturbance[]; readonly expectsRejections: boolean },
 ) => Check;
 
 interface Traits {
@@ -178,15 +179,21 @@ export const CHECK_TYPES: readonly CheckType[] = [
   objective(
     'recovery',
     within,
-    'The goodput of each endpoint, of reads and writes, and of each shard returns to 90% of its baseline within this time after the last fault, release, rate spike or disruptive action. After a fault, queued work must also resume.',
+    'The goodput of each endpoint, of reads and writes, and of each shard returns to 90% of its baseline within this time after the last fault, release, rate spike or disruptive action, such as one that lowers capacity. Expected rejections that rise with a fault are not goodput. After a fault or a loss of capacity, queued work must also resume.',
     {
       hasOneVerdict: true,
       coversWork: true,
-      buildForClients: (name, target, use, disturbances = []) =>
+      buildForClients: (
+        name,
+        target,
+        use,
+        { disturbances, expectsRejections } = { disturbances: [], expectsRejections: false },
+      ) =>
         use({ goodputRecovers }).goodputRecovers({
           within: target as number,
           share: RECOVERY_SHARE.measured,
           ...(disturbances.length === 0 ? {} : { disturbances }),
+          ...(expectsRejections && { rejectedOutput: DECLINED }),
           name,
         }),
     },

@@ -54,18 +54,22 @@ const PER_MESSAGE = probability('The probability for each message.');
 const STAGGER = field('stagger', duration, 'The delay from one node to the next.', { absent: '0' });
 
 export const FAULT_TYPES: readonly FaultType[] = [
-  fault(['crash'], 'nodes', 'The machine loses power. Its disk keeps what was synced.'),
+  fault(
+    ['crash'],
+    'nodes',
+    'The machine loses power. Its disk keeps what was synced, and its peers hear nothing until it has booted again.',
+  ),
   fault(
     ['kill'],
     'nodes',
     'The process gets SIGKILL. Unsynced writes survive in the page cache, and peers notice at once.',
   ),
   instant(fault(['restart', 'reboot'], 'nodes', 'The machine crashes and starts again immediately.')),
-  fault(['wipe'], 'nodes', 'The process crashes and restarts with an empty disk.'),
+  fault(['wipe'], 'nodes', 'The machine crashes and restarts with an empty disk.'),
   fault(
     ['crash loop'],
     'nodes',
-    'The process crashes repeatedly.',
+    'The process crashes repeatedly, and peers notice at once.',
     required('every', period, 'The time from one crash to the next.'),
     required('down', period, 'The downtime after each crash.'),
   ),

@@ -12,6 +12,7 @@ import {
   phrase,
   RATE,
   ratePerSecond,
+  yesOrNo,
 } from '../core/value-types.ts';
 
 const QUESTION = field('question', anyText, 'The question that the run answers. Reports show it as their heading.', {
@@ -83,8 +84,14 @@ export const BETWEEN_ZONES = field('between zones', distribution, 'The one-way l
 export const BETWEEN_REGIONS = field('between regions', distribution, 'The one-way latency between regions.', {
   absent: 'about 40ms',
 });
+export const RESET_ON_CRASH = field(
+  'reset on crash',
+  yesOrNo,
+  'Whether the callers of a crashed machine get a connection reset at once, as behind a proxy that watches it. Otherwise they wait until their timeout, or until it has booted again.',
+  { default: 'no' },
+);
 
-export const NETWORK_FIELDS: readonly Field[] = [LATENCY, BETWEEN_ZONES, BETWEEN_REGIONS];
+export const NETWORK_FIELDS: readonly Field[] = [LATENCY, BETWEEN_ZONES, BETWEEN_REGIONS, RESET_ON_CRASH];
 
 const measuredRate = phrase('a rate such as 47/s', RATE, ([amount, unit]) => ratePerSecond(amount, unit));
 const UNMEASURED = { absent: 'not measured', keywords: {} };

@@ -17,7 +17,7 @@ import { partiesOf, waitingIn, type BacklogSource, type QueueBacklog } from './b
 import { jobsFrom, type Entry } from './entry.ts';
 import { Contacts } from '../../sim/check/consistency/replica-faults.ts';
 import { faultsOn } from '../observation/fault-span.ts';
-import { stuckPartition } from './group-statuses.ts';
+import { pollIntervalAdvice, stuckPartition } from './group-statuses.ts';
 import { keyOfSource, type WorkStatus } from './work-statuses.ts';
 
 /** The number of times in a run at which the backlogs are measured. */
@@ -77,7 +77,8 @@ export class BacklogRisks {
         `${source.kind === 'queue' ? `every consumer of ${name}` : name} is down at the end of the run`,
         'consumers-down',
       );
-    if (source.kind === 'processor') return stuckPartition(source, this.view) ?? this.growth(source, done);
+    if (source.kind === 'processor')
+      return stuckPartition(source, this.view, this.entries) ?? this.growth(source, done);
     return this.growth(source, done) ?? (source.kind === 'queue' ? this.failures(source, pending) : undefined);
   }
 
@@ -116,7 +117,8 @@ export class BacklogRisks {
     const jobs = sum(consumers.map(({ id }) => this.view.metrics.total(id, 'done')));
     const repeats = jobs - (last.arrived - last.size);
     const advice = source.kind === 'processor' ? source.overloadAdvice : undefined;
-    const cause = repeats >= growth ? 'repeated jobs account for the difference' : advice;
+    const slowBatches = source.kind === 'processor' ? pollIntervalAdvice(source, this.view) : undefined;
+    const cause = slowBatches ?? (repeats >= growth ? 'repeated jobs account for the difference' : advice);
     const rates = overloadText(rateOf(arrived), rateOf(arrived - growth), cause);
     return warning('overload', name, `the backlog of ${name} grows: ${rates}`);
   }

@@ -2,6 +2,7 @@
 import { recordsIn } from '../../models/log/log-inspection.ts';
 import { OUT_OF_ATTEMPTS } from '../../models/log/processor-threads.ts';
 import { sentKeyOf } from '../../models/storage/without-deduplication.ts';
+import { sum } from '../../sim/base/collections.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { NodeRef, RunView } from '../../sim/index.ts';
@@ -69,9 +70,30 @@ export function groupStatuses(
   ];
 }
 
+/** Returns the remedy for a group whose members have left it more than once because a batch took too long. */
+export const pollIntervalAdvice = ({ members }: ProcessorBacklog, view: RunView): string | undefined =>
+  sum(members.map(({ id }) => view.metrics.total(id, 'poll-intervals.exceeded'))) < 2
+    ? undefined
+    : 'batches take longer than `max poll interval`, so raise that or lower `max poll records`';
+
+/** Returns whether a message has been processed more than once, and is still not committed. */
+function repeatsBatch(source: ProcessorBacklog, view: RunView, entries: ReadonlyMap<string, Entry>): boolean {
+  const jobsOf = (id: string): number =>
+    (entries.get(requestIdOf(id))?.jobs ?? []).filter((job) => job.key === source.group && job.input === sentKeyOf(id))
+      .length;
+  return waitingIn(source, view)?.some((id) => jobsOf(id) > 1) === true;
+}
+
 /** Returns why a partition makes no progress at the end of the run, or undefined. */
-export function stuckPartition(source: ProcessorBacklog, view: RunView): Warning | undefined {
+export function stuckPartition(
+  source: ProcessorBacklog,
+  view: RunView,
+  entries: ReadonlyMap<string, Entry>,
+): Warning | undefined {
   const { group, input } = source;
+  const advice = pollIntervalAdvice(source, view);
+  if (advice !== undefined && repeatsBatch(source, view, entries))
+    return warning('stuck-work', group, `${group} repeats a batch without committing it: ${advice}`, 'poll-interval');
   for (const partition of input)
     for (const { blockedBy } of cursorsIn(partition, source, view)) {
       if (blockedBy === undefined) continue;

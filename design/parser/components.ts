@@ -94,8 +94,9 @@ function readComponentType(
   const written = isScalar(given) ? plainName(String(given.value)) : undefined;
   const own = custom.find((name) => plainName(name) === written && !isBuiltIn(written));
   const type = own === undefined ? findTerm(COMPONENT_TYPES, written ?? '') : customType(own);
-  if (type !== undefined)
-    return { type, preset: type.presets?.find(({ name }) => name === written?.replaceAll(' ', '')) };
+  const isWritten = ({ name, spellings = [] }: Preset): boolean =>
+    [name, ...spellings].includes(written?.replaceAll(' ', '') ?? '');
+  if (type !== undefined) return { type, preset: type.presets?.find(isWritten) };
   const all = [...COMPONENT_TYPES, ...custom.map((name) => term(name))];
   if (pair === undefined || written === undefined) {
     reader.reportAt(given ?? node, path, `\`type\` is missing; expected one of ${namesOf(all).join(', ')}`);

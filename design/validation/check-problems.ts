@@ -46,6 +46,13 @@ function subjectProblems({ name, value }: CheckDesign, validation: Validation): 
   const needsNothing =
     buildForClients === undefined ? callees !== undefined && scopes.every(isCallee) : !scopes.includes(DEFAULT_SCOPE);
   const missing = needsNothing || name === METRICS.key ? [] : missingTypes(name, components);
+  // With `calls`, a type can take a form that has other checks.
+  const caller = components.find(({ type, calls }) => missing.includes(type.name) && calls.length > 0);
+  if (caller !== undefined) {
+    const others = missing.filter((type) => type !== caller.type.name).join(' or ');
+    const message = `"${caller.name}" has \`calls\`, so this check applies to its callees, and none has it; call a component of type ${others}, or check the \`writes\` of a store`;
+    return [{ path, message }];
+  }
   if (missing.length > 0) {
     const callee = components.findLast(({ type }) => measuresCalls(type, name));
     const other = callee === undefined ? '' : `, or name a scope such as \`for ${callee.name}\``;

@@ -8,6 +8,7 @@ import { ambiguousEntries, withParams } from '../language/overrides.ts';
 import { DURATION } from '../language/top-level.ts';
 import { nodesOf, typedComponents } from '../language/topology.ts';
 import { inconsistencies } from './consistency.ts';
+import { droppedFaults } from './fault-warnings.ts';
 import { ineffectiveCalls } from './ineffective-calls.ts';
 import { ineffectiveFields } from './ineffective-fields.ts';
 import { scheduleErrors } from './schedule-problems.ts';
@@ -118,5 +119,5 @@ export function warningsWithParams(design: Design, params: Values): readonly Inc
       warnings = warnings.filter(({ path }) => remaining.has(path) || path === pathOf(variant));
     }
   }
-  return [...ambiguousEntries(design, params), ...warnings];
+  return [...ambiguousEntries(design, params), ...droppedFaults(withParams(design, params)), ...warnings];
 }

@@ -67,10 +67,11 @@ export class EventText {
     const isAlone = this.analysis.frequencies.isLate(event) && !events.isResponse(event);
     const quorum = acts && repeats.length === 0 && !isAlone ? quorumAt(events, event) : undefined;
     const lines = [
+      // It is the reason for its step, and the HTML report shows only the first lines.
+      ...keptLines(this.analysis, event),
       ...this.replies(quorum),
       ...this.notes(event),
       ...changeLines(this.analysis, event),
-      ...keptLines(this.analysis, event),
     ];
     const effects = this.effects(event, lines.length === 0);
     const trigger =
@@ -187,6 +188,7 @@ export class EventText {
     const { events, losses } = this.analysis;
     const all = [event, ...repeats].toSorted((a, b) => a - b);
     const drops = all.filter((row) => events.kind(row) === 'drop');
+    if (drops.length === 0) return [`${counted(all.length, 'timeout')} during ${losses.faultOf(event)?.id}`];
     const names = listed([...new Set(drops.map((row) => `\`${events.label(row)}\``))]);
     const timeouts = all.length === drops.length ? '' : `, with ${counted(all.length - drops.length, 'timeout')}`;
     return [

@@ -22,6 +22,7 @@ import {
   ConfigError,
   checkOptions,
   defineModel,
+  isPassedOn,
   oneOf,
   parsePeriod,
   reject,
@@ -405,7 +406,8 @@ class BalancerBehaviour<P, S> {
       }
       if (passive === undefined) return;
       if (error === undefined) passive.succeeded(backend);
-      else if ((!refused || passive.refusals) && passive.failed(backend, now)) this.eject(state, backend, ctx);
+      else if ((passive.refusals || !(refused || isPassedOn(error))) && passive.failed(backend, now))
+        this.eject(state, backend, ctx);
     });
   }
 

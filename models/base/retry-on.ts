@@ -1,5 +1,5 @@
 /** The failures after which a proxy sends a request to another backend. */
-import type { CallError } from '../../sim/index.ts';
+import { isPassedOn, type CallError } from '../../sim/internal.ts';
 import type { ComponentRequest } from './component-request.ts';
 
 /** Each value includes those before it. */
@@ -11,9 +11,10 @@ export type RetryOn = (typeof RETRY_ON)[number];
 const NOT_SERVING: ReadonlySet<string> = new Set(['not-ready', 'not-primary', 'not-leader']);
 
 /** Returns the lowest value of `RETRY_ON` that covers a failure. A request without an `op` counts as a read. */
-function failureClassOf({ kind, code }: CallError, request: unknown): RetryOn {
-  if (kind === 'reset' || code === 'timeout' || NOT_SERVING.has(code)) return 'unreachable';
-  if (code !== 'error') return 'rejections';
+function failureClassOf(error: CallError, request: unknown): RetryOn {
+  const { kind, code } = error;
+  if (code !== 'error' && !isPassedOn(error))
+    return kind === 'reset' || code === 'timeout' || NOT_SERVING.has(code) ? 'unreachable' : 'rejections';
   return ((request as Partial<ComponentRequest> | undefined)?.op ?? 'read') === 'read' ? 'read errors' : 'errors';
 }
 

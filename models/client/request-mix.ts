@@ -71,6 +71,11 @@ export interface RequestMixOptions {
    * @defaultValue `'modulo'` for each.
    */
   readonly sharding?: readonly ShardingRule[];
+  /**
+   * Whether a read that meets an expected rejection has the output `declined`, as a write does.
+   * @defaultValue `false`: its output is `UNKNOWN_VALUE`.
+   */
+  readonly marksDeclinedReads?: boolean;
 }
 
 const OPTIONS: OptionFields<RequestMixOptions> = {
@@ -85,6 +90,7 @@ const OPTIONS: OptionFields<RequestMixOptions> = {
   endpoints: true,
   shards: true,
   sharding: true,
+  marksDeclinedReads: true,
 };
 
 /** Above this count, key names are generated when sampled instead of in advance. */
@@ -130,12 +136,10 @@ export function requestMix(given: RequestMixOptions = {}): RequestMix {
     },
     // A read's value comes from the store at the end of the chain. Without a store it is undefined, and there is
     // nothing to check.
-    outcome: (reply, { f }) =>
-      f === 'read'
-        ? { outcome: 'ok', output: (reply as ComponentResponse).value }
-        : isDeclined(reply)
-          ? { outcome: 'ok', output: DECLINED }
-          : { outcome: 'ok' },
+    outcome(reply, { f }) {
+      if (isDeclined(reply) && (f !== 'read' || options.marksDeclinedReads)) return { outcome: 'ok', output: DECLINED };
+      return f === 'read' ? { outcome: 'ok', output: (reply as ComponentResponse).value } : { outcome: 'ok' };
+    },
   };
 }
 

@@ -8,6 +8,7 @@
  * cut off, and acts only on processes that hang. The kubelet runs on the instance's machine, so it can tell those from a
  * network failure, and kill them.
  */
+import { Behaviour } from '../../sim/base/behaviour.ts';
 import { CallError, defineModel, ms, reject, s } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, Measured, Micros, NodeRef, Op } from '../../sim/index.ts';
 import { succeeds } from '../base/attempt.ts';
@@ -44,6 +45,8 @@ interface Instance {
   /** The version that it last reported, or `''` for a spare. */
   version: string;
   hasStarted: boolean;
+  /** The time since which its machine has been down and silent, on the controller's monotonic clock. */
+  downSince?: Micros;
   isLeaving: boolean;
   responds: boolean;
   /** Whether it has passed a readiness probe since it last started or failed. */
@@ -147,6 +150,9 @@ function* outcomeOf<T>(call: Op<T>): Flow<T | CallError> {
   }
 }
 
+/** The time for which the instance of a silent machine stays an endpoint: `node-monitor-grace-period` in Kubernetes. */
+const NODE_GRACE = s(40);
+
 const isActive = ({ version, isLeaving }: Instance): boolean => version !== '' && !isLeaving;
 const isCutOff = ({ servers }: ServiceControllerState): boolean => servers.every(({ responds }) => !responds);
 
@@ -187,6 +193,11 @@ class Controller {
           isLeaving: report.isLeaving === true,
         });
         state.inFlight += report.inFlight ?? 0;
+      }
+      if (one.responds || ctx.processOf(this.server(i)).status() !== 'ended') delete one.downSince;
+      else if (one.hasStarted && ctx.behaviour > Behaviour.v0_7) {
+        one.downSince ??= ctx.clock.monotonic;
+        one.hasStarted = ctx.clock.monotonic - one.downSince < NODE_GRACE;
       }
       one.passes &&= one.hasStarted;
     });

@@ -4,11 +4,15 @@ import { projection, type ProjectionOptions, type ProjectionProtocol, type Proje
 import { ASKED } from './stored-event.ts';
 
 /** The options of `latestValues`. They have the same meaning as in `projection`. */
-export type LatestValuesOptions = Pick<ProjectionOptions<unknown>, 'store' | 'gaps' | 'serviceTime' | 'service'>;
+export type LatestValuesOptions = Pick<
+  ProjectionOptions<unknown>,
+  'store' | 'gaps' | 'lag' | 'serviceTime' | 'service'
+>;
 
 const OPTIONS: OptionFields<LatestValuesOptions> = {
   store: 'an eventStore node',
   gaps: true,
+  lag: true,
   serviceTime: true,
   service: renamedTo('serviceTime'),
 };

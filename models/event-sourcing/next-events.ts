@@ -31,3 +31,17 @@ export function* nextEvents<S>(
   const request = { after, gaps: [...gaps.keys()], most, wait: WAIT };
   return (yield* ctx.call(store, 'follow', request, { timeout: WAIT + timeout })).events;
 }
+
+/** Waits until the first event is `lag` old, and returns the first events that are. The next request returns the others again. */
+export function* afterLag<S>(
+  events: readonly StoredEvent[],
+  lag: Micros,
+  ctx: Context<S>,
+): Flow<readonly StoredEvent[]> {
+  const age = ctx.clock.wall - (events[0] as StoredEvent).at;
+  if (age < lag) yield* ctx.sleep(lag - Math.max(0, age));
+  // This clock is behind that of the store, so the ages are unknown.
+  if (age < 0) return events;
+  const firstYoung = events.findIndex(({ at }, i) => i > 0 && ctx.clock.wall - at < lag);
+  return firstYoung < 0 ? events : events.slice(0, firstYoung);
+}

@@ -22,6 +22,7 @@ import {
   defineModel,
   ms,
   oneOf,
+  parseDuration,
   parsePeriod,
   reject,
   renamedTo,
@@ -46,7 +47,7 @@ import { succeeds } from '../base/attempt.ts';
 import { fresh, hasCaughtUp, applyEvents, type TrackedView, type Rebuilt } from './tracked-view.ts';
 import type { Fold } from './fold.ts';
 import { hasFollowed, type SubscriptionPosition } from './subscription-position.ts';
-import { nextEvents } from './next-events.ts';
+import { afterLag, nextEvents } from './next-events.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
 import { decryptEvents } from './encryption.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
@@ -119,6 +120,11 @@ export interface ProjectionOptions<V> extends Fold<V> {
   readonly timeout?: Duration;
   /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
+  /**
+   * The least time from an event to its application, as behind a poller or a broker.
+   * @defaultValue `0`
+   */
+  readonly lag?: Duration;
 }
 
 const OPTIONS: OptionFields<ProjectionOptions<unknown>> = {
@@ -140,6 +146,7 @@ const OPTIONS: OptionFields<ProjectionOptions<unknown>> = {
   service: renamedTo('serviceTime'),
   timeout: true,
   deadline: renamedTo('timeout'),
+  lag: true,
 };
 
 export interface ProjectionState<V> extends TrackedView<V> {
@@ -212,6 +219,7 @@ class Projector<V> {
   private readonly batch: number;
   private readonly serviceTime: Sampler;
   private readonly timeout: Micros;
+  private readonly lag: Micros;
 
   constructor(options: ProjectionOptions<V>) {
     const { gaps = 'remembered', checkpoint = 'together', gapTimeout = s(60), timeout = ms(200) } = options;
@@ -225,6 +233,7 @@ class Projector<V> {
     this.batch = wholeNumber(options.batch ?? 100, 'projection.batch');
     this.serviceTime = compile(options.serviceTime ?? { kind: 'constant', value: us(20) }, 'projection.serviceTime');
     this.timeout = parsePeriod(timeout, 'projection.timeout');
+    this.lag = parseDuration(options.lag ?? 0, 'projection.lag');
   }
 
   fresh(): ProjectionState<V> {
@@ -303,7 +312,8 @@ class Projector<V> {
     const following = { store: this.options.store, followedOf, most: this.batch, gapTimeout, timeout };
     const found = yield* nextEvents(following, ctx);
     if (found.length === 0) return;
-    const events = yield* decryptEvents(found, this.options.keys, this.timeout, ctx);
+    const due = this.lag === 0 ? found : yield* afterLag(found, this.lag, ctx);
+    const events = yield* decryptEvents(due, this.options.keys, this.timeout, ctx);
     for (const { id } of events) {
       ctx.announceMessage('taken', id);
       yield* ctx.work(this.serviceTime.sample(ctx.random));

@@ -58,7 +58,16 @@ export interface ReplicatedDatabaseOptions
     TransactionOptions,
     Pick<
       PrimaryReplicaOptions,
-      'replication' | 'lag' | 'onReplicaLoss' | 'readFrom' | 'applyTime' | 'lease' | 'electionTimeout'
+      | 'replication'
+      | 'lag'
+      | 'onReplicaLoss'
+      | 'semiSyncTimeout'
+      | 'maxWait'
+      | 'readFrom'
+      | 'applyTime'
+      | 'lease'
+      | 'electionTimeout'
+      | 'startsAtOnce'
     > {
   /**
    * All nodes of the group, without duplicates. The first one starts as the primary, and a `failoverOperator` promotes
@@ -84,6 +93,9 @@ const OPTIONS: OptionFields<ReplicatedDatabaseOptions> = {
   replication: true,
   lag: true,
   onReplicaLoss: true,
+  semiSyncTimeout: true,
+  maxWait: true,
+  startsAtOnce: true,
   readFrom: true,
   applyTime: true,
   lease: true,

@@ -93,6 +93,11 @@ export interface LogControllerOptions {
    * @defaultValue One rack.
    */
   readonly racks?: readonly string[];
+  /**
+   * Whether a restarted broker can register only after the session of its previous incarnation has expired, as in Kafka.
+   * @defaultValue `false`
+   */
+  readonly waitsForSession?: boolean;
 }
 
 const LOG_CONTROLLER_OPTIONS: OptionFields<LogControllerOptions> = {
@@ -104,6 +109,7 @@ const LOG_CONTROLLER_OPTIONS: OptionFields<LogControllerOptions> = {
   uncleanElection: true,
   voters: true,
   racks: true,
+  waitsForSession: true,
 };
 
 const QUORUM_CHECK = ms(250);
@@ -112,6 +118,7 @@ interface Settings {
   readonly brokers: readonly NodeRef<MetadataListener>[];
   readonly unclean: boolean;
   readonly sessionTimeout: Micros;
+  readonly waitsForSession: boolean;
 }
 
 /**
@@ -122,10 +129,10 @@ interface Settings {
  */
 export function logController(options: LogControllerOptions): Actor<LogControllerState, LogControllerProtocol> {
   checkOptions(options, LOG_CONTROLLER_OPTIONS, 'logController');
-  const { brokers, uncleanElection: unclean = false, voters } = options;
+  const { brokers, uncleanElection: unclean = false, voters, waitsForSession = false } = options;
   const sessionTimeout = parseDuration(options.sessionTimeout ?? '1s', 'logController.sessionTimeout');
   if (sessionTimeout < 4) throw new ConfigError('logController.sessionTimeout', sessionTimeout, 'at least 4 µs');
-  const settings: Settings = { brokers, unclean, sessionTimeout };
+  const settings: Settings = { brokers, unclean, sessionTimeout, waitsForSession };
   const checkEvery = Math.min(Math.ceil(sessionTimeout / 4), voters === undefined ? Infinity : QUORUM_CHECK);
   const placed = placement(options);
   const fresh = (): LogControllerState =>
@@ -273,6 +280,8 @@ function* register(
   ctx.update((state) => {
     const known = brokerIn(state, broker);
     if (known.incarnation === incarnation) return;
+    if (settings.waitsForSession && known.epoch > 0 && known.alive)
+      throw reject('duplicate-broker-registration', `the previous session of ${broker} has not expired`);
     if (known.epoch > 0) fence(state, broker, unclean, ctx);
     if (!intact) distrust(state, broker, ctx);
     admit(state, broker, incarnation, ctx);

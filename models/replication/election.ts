@@ -176,6 +176,7 @@ function becomePrimary(state: ReplicaState, settings: ReplicaSettings, ctx: Repl
   if (state.held !== undefined) state.held = [];
   if (state.standby !== undefined) delete state.standby;
   if (state.pausedUntil !== undefined) delete state.pausedUntil;
+  if (state.semiSync !== undefined) delete state.semiSync;
   state.peers = {};
   for (const { id } of settings.nodes) {
     if (id === ctx.self.id) continue;
@@ -202,6 +203,7 @@ export function* ownEntriesDurable(term: number, index: number, settings: Replic
     if (state.role !== 'primary' || state.term !== term) return;
     state.durable = Math.max(state.durable, index);
     advanceCommit(state, settings, ctx);
+    if (settings.semiSyncTimeout !== undefined) ctx.signal(PROGRESS);
   });
 }
 

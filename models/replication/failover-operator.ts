@@ -22,6 +22,7 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
+import { Behaviour } from '../../sim/base/behaviour.ts';
 import {
   ConfigError,
   checkOptions,
@@ -263,7 +264,7 @@ function* watch(settings: Settings, ctx: OperatorContext): Flow {
     yield* ctx.sleep(settings.every);
     const heard = yield* poll(settings, ctx);
     const now = ctx.clock.monotonic;
-    const due = ctx.update((state) => {
+    const isOrdered = ctx.update((state) => {
       state.term = Math.max(state.term, ...heard.map(({ term }) => term));
       const serving = heard.find(({ serving: serves, term }) => serves && term === state.term);
       state.primary = serving?.id ?? '';
@@ -275,21 +276,28 @@ function* watch(settings: Settings, ctx: OperatorContext): Flow {
       if (scheduled) state.scheduled++;
       const isCalled = state.isCalled === true;
       if (isCalled) state.isCalled = false;
-      return scheduled || isCalled || now - state.servedAt >= settings.silence;
+      return scheduled || isCalled;
     });
     const primary = heard.find(({ id }) => id === ctx.state.primary);
     if (primary !== undefined) yield* recordMembers(primary, settings, ctx);
     const target = yield* advanceSwitchover(eligibleAmong(heard, ctx.state), settings, ctx);
     if (!canFailOver(heard, settings, ctx.state)) continue;
-    if (due || target !== undefined) yield* failOver(settings, ctx, target);
-    else if (settings.replication !== undefined && now - ctx.state.servedAt >= RESUME_AFTER) {
-      const restarted = restartedPrimary(heard, settings, ctx.state);
-      if (restarted !== undefined) yield* failOver(settings, ctx, restarted, true);
-    }
+    if (isOrdered || target !== undefined) yield* failOver(settings, ctx, target);
+    else yield* endOutage(heard, now - ctx.state.servedAt, settings, ctx);
   }
 }
 
-/** The shortest outage after which a primary resumes. It leaves time for a promotion in progress to finish. */
+/** Lets a restarted primary resume, or else promotes a replica, once no primary has served for long enough. */
+function* endOutage(heard: readonly ReplicaStatus[], outage: Micros, settings: Settings, ctx: OperatorContext): Flow {
+  const isDue = outage >= settings.silence;
+  if (!isDue && outage < RESUME_AFTER) return;
+  const mayResume = settings.replication !== undefined && (!isDue || ctx.behaviour > Behaviour.v0_7);
+  const restarted = mayResume ? restartedPrimary(heard, settings, ctx.state) : undefined;
+  if (restarted !== undefined) yield* failOver(settings, ctx, restarted, true);
+  else if (isDue) yield* failOver(settings, ctx);
+}
+
+/** The outage after which a primary resumes, unless a failover is due sooner. It leaves time for a promotion in progress to finish. */
 const RESUME_AFTER = ms(500);
 
 /** Returns the last primary if it responds, has kept its log, and no longer leads. */

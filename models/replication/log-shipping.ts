@@ -3,6 +3,7 @@ import { copyOf, type Flow } from '../../sim/index.ts';
 import { replicatedIndex } from './in-sync-members.ts';
 import { sendTail, conflictingTail } from './lost-tail.ts';
 import { commitTo, retreat, takeOver, termAt } from './replicated-log.ts';
+import { semiSyncIndex } from './semi-sync.ts';
 import { peerNamed, type Append, type Appended, type ReplicaSettings } from './replica-protocol.ts';
 import { reachedBy } from './quorum-index.ts';
 import { becomeReplica, followTerm, NEVER_HEARD, onDisk, PROGRESS } from './replica-role.ts';
@@ -184,6 +185,7 @@ export function advanceCommit(state: ReplicaState, settings: ReplicaSettings, ct
 
 function committable(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): number {
   if (settings.replication === 'async') return state.durable;
+  if (settings.semiSyncTimeout !== undefined) return semiSyncIndex(state, settings.semiSyncTimeout, ctx);
   if (settings.tracksMembers) return replicatedIndex(state, settings);
   const peers = Object.values(state.peers);
   const reached = [state.durable];

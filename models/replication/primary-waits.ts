@@ -3,7 +3,7 @@ import { reject, type Flow } from '../../sim/index.ts';
 import { heldLeaseAt, writeQuorum } from './in-sync-members.ts';
 import { reachedBy } from './quorum-index.ts';
 import type { ReplicaSettings } from './replica-protocol.ts';
-import { holdsLease, PROGRESS } from './replica-role.ts';
+import { holdsLease, NEVER_HEARD, PROGRESS } from './replica-role.ts';
 import type { ReplicaContext, ReplicaState } from './replica-state.ts';
 import { untilSignalled } from '../base/wait-for-signal.ts';
 
@@ -36,16 +36,22 @@ export function mustBeWritable(state: ReplicaState, settings: ReplicaSettings, c
 export function untilReplicated(term: number, index: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   return until(ctx, settings, term, true, ({ commit, durable, peers }) => {
     if (commit < index) return false;
-    if (settings.onReplicaLoss !== 'read-only') return true;
-    return reachedBy(fullQuorum(settings), [durable, ...Object.values(peers).map(({ matched }) => matched)]) >= index;
+    const { onReplicaLoss, replication } = settings;
+    if (onReplicaLoss !== 'read-only' && onReplicaLoss !== 'block') return true;
+    const replicas = Object.values(peers).filter((one) => onReplicaLoss !== 'block' || one.heardFrom !== NEVER_HEARD);
+    const reached = [durable, ...replicas.map(({ matched }) => matched)];
+    return reachedBy(writeQuorum(replication, reached.length), reached) >= index;
   });
 }
 
 /** Waits until the log is committed up to `index` and, in a group with in-sync members, until a read that arrives now cannot be stale. */
 export function untilReadable(index: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   const arrival = ctx.clock.monotonic;
+  // A commit that waits for a semi-synchronous replica must not stop all reads.
+  const visible = (state: ReplicaState): number =>
+    settings.semiSyncTimeout === undefined ? state.commit : state.durable;
   const isReadable = (state: ReplicaState): boolean =>
-    state.commit >= index && (state.inSync === undefined || heldLeaseAt(state, arrival, settings));
+    visible(state) >= index && (state.inSync === undefined || heldLeaseAt(state, arrival, settings));
   return until(ctx, settings, ctx.state.term, false, isReadable);
 }
 

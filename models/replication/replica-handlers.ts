@@ -21,6 +21,9 @@ export function replicaHandlers(settings: ReplicaSettings) {
       // The node may have voted just before it crashed, so it refuses to vote for one election timeout.
       state.heardAt = ctx.clock.monotonic;
       awaitPrimary(state, settings, ctx);
+      if (!settings.startsAtOnce || ctx.clock.monotonic > 0) return;
+      state.heardAt -= settings.electionTimeout;
+      if (ctx.self.id === settings.nodes[0]?.id) ctx.setTimer('election', 0);
     },
     on: {
       append: (state: State, message: Append, ctx: Ctx) => onAppend(state, message, settings, ctx),

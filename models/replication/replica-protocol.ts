@@ -208,11 +208,24 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
   /**
    * The primary's behaviour when too few replicas respond for `electionTimeout`. With `wait`, it blocks until they
    * return. With `continue`, it acknowledges updates without them, like Patroni's `synchronous_mode`. With `read-only`,
-   * it serves reads and rejects updates, like `synchronous_mode_strict`. The last two need `failover: 'operator'` and a
-   * `failoverOperator` with `replication`.
+   * it serves reads and rejects updates, like `synchronous_mode_strict`. With `block`, it serves reads, and updates wait
+   * for the replicas that it has had in its term, as in PostgreSQL without a failover manager. All but `wait` need
+   * `failover: 'operator'` and a `failoverOperator` with `replication`.
    * @defaultValue `'wait'`
    */
-  readonly onReplicaLoss?: 'wait' | 'continue' | 'read-only';
+  readonly onReplicaLoss?: 'wait' | 'continue' | 'read-only' | 'block';
+  /**
+   * The time after which a `semi-sync` primary stops waiting and replicates asynchronously until a replica has caught up,
+   * like MySQL's `rpl_semi_sync_source_timeout`. It needs `onReplicaLoss: 'continue'`, and an operator with
+   * `replication: 'async'`, which can promote a replica that lacks acknowledged updates.
+   * @defaultValue The operator first removes the replica from the in-sync members.
+   */
+  readonly semiSyncTimeout?: Duration;
+  /**
+   * Whether the first node starts the first term when the run starts, instead of after an election timeout.
+   * @defaultValue `false`
+   */
+  readonly startsAtOnce?: boolean;
   /**
    * The nodes that serve the reads of generic `ask` requests, unless the caller chooses with `replicaRouting`. Replicas
    * can return stale values. Set `primary` to let only such callers read from them.
@@ -246,6 +259,8 @@ export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
   lag: true,
   lostTail: true,
   onReplicaLoss: true,
+  semiSyncTimeout: true,
+  startsAtOnce: true,
   readFrom: true,
   applyTime: true,
   dropExpired: true,
@@ -265,7 +280,9 @@ export interface ReplicaSettings {
   readonly service: Sampler | undefined;
   readonly lag: Micros;
   readonly fetchesTail: boolean;
-  readonly onReplicaLoss: 'wait' | 'continue' | 'read-only';
+  readonly onReplicaLoss: 'wait' | 'continue' | 'read-only' | 'block';
+  readonly semiSyncTimeout: Micros | undefined;
+  readonly startsAtOnce: boolean;
   readonly readFrom: ReadPreference | undefined;
   readonly applyTime: Sampler | undefined;
   readonly dropExpired: boolean;
@@ -301,9 +318,17 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
   if (lag > 0 && replication !== 'async')
     throw new ConfigError('primaryReplica.lag', lag, "0, unless replication is 'async'");
   const { onReplicaLoss = 'wait' } = options;
-  oneOf(onReplicaLoss, ['wait', 'continue', 'read-only'], 'primaryReplica.onReplicaLoss');
+  oneOf(onReplicaLoss, ['wait', 'continue', 'read-only', 'block'], 'primaryReplica.onReplicaLoss');
   if (onReplicaLoss !== 'wait' && failover !== 'operator')
     throw new ConfigError('primaryReplica.onReplicaLoss', onReplicaLoss, "'wait', or failover: 'operator'");
+  const { semiSyncTimeout: timeout } = options;
+  const semiSyncTimeout = timeout === undefined ? undefined : parseDuration(timeout, 'primaryReplica.semiSyncTimeout');
+  if (timeout !== undefined && (replication !== 'semi-sync' || onReplicaLoss !== 'continue'))
+    throw new ConfigError(
+      'primaryReplica.semiSyncTimeout',
+      timeout,
+      "no value, or replication: 'semi-sync' with onReplicaLoss: 'continue'",
+    );
   const { readFrom, applyTime } = options;
   if (readFrom !== undefined) oneOf(readFrom, READ_PREFERENCES, 'primaryReplica.readFrom');
   else if (applyTime !== undefined)
@@ -314,7 +339,9 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
     dropExpired: options.dropExpired ?? false,
     applyTime: applyTime === undefined ? undefined : compile(applyTime, 'primaryReplica.applyTime'),
     onReplicaLoss,
-    tracksMembers: onReplicaLoss !== 'wait' && replication !== 'async',
+    semiSyncTimeout,
+    startsAtOnce: options.startsAtOnce ?? false,
+    tracksMembers: onReplicaLoss !== 'wait' && replication !== 'async' && semiSyncTimeout === undefined,
     nodes,
     failover,
     replication,

@@ -114,6 +114,8 @@ export interface ReplicaState {
   held?: { index: number; at: number }[];
   /** On the primary of a synchronous group with `onReplicaLoss`: the in-sync members. */
   inSync?: InSync;
+  /** On a primary with `semiSyncTimeout`: how long it has waited for a replica. */
+  semiSync?: { acknowledged: number; waitsSince: number | undefined; isOff: boolean };
   /** On a primary during a switchover: the time until which it rejects updates, on its monotonic clock. */
   pausedUntil?: number;
   /** On a replica of a group with `readFrom`: the data that it has applied. */

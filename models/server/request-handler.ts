@@ -298,5 +298,5 @@ function shed(limit: number, ctx: ServerContext): CallError {
 function outOfMemory(ctx: ServerContext): CallError {
   ctx.count('out-of-memory');
   ctx.exit('out of memory');
-  return new CallError('reset', 'reset', `${ctx.self.id} ran out of memory`, false);
+  return new CallError('reset', 'reset', `${ctx.self.id} ran out of memory`, false, ctx.self.id);
 }

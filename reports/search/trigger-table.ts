@@ -7,6 +7,14 @@ import { listBlock, type Block } from '../model/report.ts';
 import type { GroupEntry, TriggerRow } from './failure-groups.ts';
 import { faultNoun } from './finding-text.ts';
 
+/** A trigger that was not isolated can have dozens of faults. Its repro has them all. */
+const MOST_FAULTS = 6;
+
+const faultsCell = ({ faults, texts }: TriggerRow): string =>
+  texts.length <= MOST_FAULTS
+    ? faults
+    : `${texts.slice(0, MOST_FAULTS).join('; ')}; and ${texts.length - MOST_FAULTS} more`;
+
 /** The rows that the terminal shows. */
 const MOST_ROWS = 8;
 /** A longer list of patterns says less than their number. */
@@ -83,7 +91,7 @@ export function triggerBlocks(group: GroupEntry): readonly Block[] {
     ];
     return [
       isMiss ? placeOf(one) : one.isRough ? triggerName(one) : one.name,
-      one.faults,
+      faultsCell(one),
       violation.join(': '),
       one.command,
     ];

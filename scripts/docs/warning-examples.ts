@@ -19,7 +19,7 @@ const FACTS: readonly WarningExample[] = [
     meaning:
       'A write, a message or an effect that a successful request [owes](yaml-behaviour.md#the-ledger) is lost. This includes those of an `optional` call, and the messages of a second publisher that a queue takes for retries.',
     components: ['api: { type: server, calls: { db: { async: yes } } }', 'db: { type: kv store }'],
-    faults: '{ crash: db, at: 3s, for: 1s }',
+    faults: '{ kill: db, at: 3s, for: 1s }',
     fix: ['async: yes', 'async: yes, retries: 5, backoff: 500ms'],
   },
   {
@@ -183,7 +183,8 @@ const FLAWS: readonly WarningExample[] = [
   },
   {
     code: 'hidden-duplicates',
-    meaning: 'A component has ignored a repeated effect only because it deduplicates by default.',
+    meaning:
+      'A component has ignored a repeated effect only because it deduplicates by default, or for longer than its product does.',
     components: LATE_COURIER,
     fix: ['type: courier', 'type: courier, deduplication: yes'],
   },
@@ -203,7 +204,8 @@ const FLAWS: readonly WarningExample[] = [
   },
   {
     code: 'fault-without-effect',
-    meaning: 'A fault changed nothing, or hit only nodes that got no traffic from then on.',
+    meaning:
+      'A fault changed nothing, hit only nodes that got no traffic from then on, or names an instance that only another variant has.',
     components: ['api: { type: server, calls: db }', 'db: { type: kv store }'],
     faults: '{ link delay: users -> db, by: 50ms, at: 3s, for: 1s }',
     fix: ['users -> db', 'api -> db'],

@@ -177,8 +177,8 @@ function componentSections(): readonly string[] {
 }
 
 function presetSections(): readonly string[] {
-  const valueText = ({ field, text, setting, unless }: PresetValue): string =>
-    `${code(`${field.name}: ${text}`)}${unless === undefined ? '' : ` without ${code(unless.name)}`} (${setting})`;
+  const valueText = ({ field, text, setting, unless, when }: PresetValue): string =>
+    `${code(`${field.name}: ${text}`)}${unless === undefined ? '' : ` without ${code(unless.name)}`}${when === undefined ? '' : ` with ${code(when.name)}`} (${setting})`;
   const rows = COMPONENT_TYPES.flatMap((type) =>
     (type.presets ?? []).map(({ name, product, source, values, differences }) => [
       `${code(name)}, a ${code(type.name)} like [${product}](${source})`,

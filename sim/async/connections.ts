@@ -4,12 +4,12 @@
  *
  * As in TCP, an end that has been forgotten answers with a reset, and an idle end notices nothing until then.
  */
+import { isSilentTo, RESET_AFTER } from '../world/broken-connection.ts';
 import { DEFAULT_SIZE_BYTES } from '../world/call.ts';
 import { CallError, connectionReset } from '../world/call-error.ts';
 import { EventKind } from '../world/event-kind.ts';
 import { Segment } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
-import { RESET_AFTER } from '../world/pooled-connections.ts';
 import { toError } from './errors.ts';
 import { builtIn } from './host-process.ts';
 import type { Connection } from './node-api.ts';
@@ -39,8 +39,9 @@ export class ConnectionSegment extends Segment {
 
   override refused(): void {
     const { peer } = this.from;
-    if (peer.node.status === 'gone') this.from.breakLater(`the connection to ${peer.node.id} timed out`, RESET_AFTER);
-    else peer.rejects(this);
+    if (peer.node.status !== 'gone' && !isSilentTo(peer.node, this.from.node)) return peer.rejects(this);
+    this.from.breakLater(`the connection to ${peer.node.id} timed out`, RESET_AFTER);
+    peer.node.silence?.add({ isOpen: () => !this.from.isClosed, reset: () => peer.rejects(this) });
   }
 
   /** The trace shows the message alone. */
@@ -244,11 +245,11 @@ export class Connections {
     return end;
   }
 
-  /** Called after the node has crashed. Its machine resets the connections, as it does the calls. */
+  /** Called after the node has crashed. If its machine is still running, it resets the connections. */
   crashed(): void {
     for (const end of this.open) {
       end.isClosed = true;
-      end.send('reset');
+      if (!isSilentTo(end.node, end.peer.node)) end.send('reset');
     }
     this.open.clear();
   }

@@ -9,9 +9,10 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
-import { disturbedSpan, withDisturbances } from './planned-disturbances.ts';
+import { disturbedSpan, withDisturbances, type DisturbedSpan } from './planned-disturbances.ts';
 import { RECOVERY_SHARE } from './recovery-time.ts';
 import { followGoodput, type Target } from './recovery-verdict.ts';
+import { withoutRisingRejections } from './rising-rejections.ts';
 import { percentText } from './core/ratio.ts';
 import type { Verdict } from './core/verdict.ts';
 import { unlessBacklogGrows } from './steady-state/in-steady-state.ts';
@@ -36,6 +37,12 @@ export interface GoodputOptions {
    */
   readonly disturbances?: readonly PlannedDisturbance[];
   /**
+   * The output of a request that succeeds with an expected rejection, such as a conflict. The other requests must then
+   * recover too, unless they fall as far in the same run without faults.
+   * @defaultValue Every successful request is goodput.
+   */
+  readonly rejectedOutput?: string;
+  /**
    * The title of the check.
    * @defaultValue `'goodput recovers'`
    */
@@ -46,6 +53,7 @@ const GOODPUT_OPTIONS: OptionFields<GoodputOptions> = {
   within: 'a duration such as "250ms"',
   share: true,
   disturbances: true,
+  rejectedOutput: true,
   name: true,
 };
 
@@ -73,12 +81,19 @@ export function goodputRecovers(options: GoodputOptions): Check {
     promise: `goodput is back at ${percentText(share)} of its baseline within ${durationText(within)} after the last ${target.cause}`,
     ...(span === undefined ? {} : { watches: () => span.nodes }),
     begin(view) {
-      if (span === undefined) return unlessBacklogGrows(view, followGoodput(view, target));
-      const disturbed = afterDisturbances(withDisturbances(view, span), target);
-      if (view.firstFaultAt === undefined) return unlessBacklogGrows(view, disturbed);
-      return unlessBacklogGrows(view, afterBoth(followGoodput(view, { ...target, cause: 'fault' }), disturbed));
+      const { rejectedOutput } = options;
+      const all = unlessBacklogGrows(view, follow(view, span, target));
+      if (rejectedOutput === undefined) return all;
+      return withoutRisingRejections(all, view, rejectedOutput, (accepted) => follow(accepted, span, target));
     },
   };
+}
+
+function follow(view: RunView, span: DisturbedSpan | undefined, target: Target): CheckRun {
+  if (span === undefined) return followGoodput(view, target);
+  const disturbed = afterDisturbances(withDisturbances(view, span), target);
+  if (view.firstFaultAt === undefined) return disturbed;
+  return afterBoth(followGoodput(view, { ...target, cause: 'fault' }), disturbed);
 }
 
 /** The run without faults has the same disturbances, so it cannot excuse this verdict. */

@@ -7,7 +7,7 @@ import type { PlannedDisturbance } from './steady-state/options.ts';
 
 const FIELDS: OptionFields<PlannedDisturbance> = { at: 'a duration such as "5s"', until: true, node: true };
 
-interface DisturbedSpan {
+export interface DisturbedSpan {
   readonly at: Micros;
   readonly until: Micros;
   readonly nodes: readonly string[];

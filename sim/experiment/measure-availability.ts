@@ -20,6 +20,7 @@ import { readParams } from '../run/params.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { afterFailover, defaultWindow } from '../run/outage.ts';
+import { withWorld } from '../run/with-world.ts';
 import { pairsOf, runWithFault } from './fault-scan.ts';
 import { runMetrics } from './run-metrics.ts';
 import { warningsIn, type RunNotes } from './run-notes.ts';
@@ -158,8 +159,10 @@ export function measureAvailability(scenario: Scenario, given: MeasureAvailabili
       ...warningsIn(result),
     };
   };
+  // A repair takes much longer than this run. Its short fault stands for the time in which the failure is known.
+  const known = withWorld(scenario, (world) => world.links({ resetOnCrash: true }));
   const down = (kind: FaultTrial['kind'], name: string, nodes: readonly string[]): FaultTrial =>
-    trial(kind, name, nodes, runWithFault(scenario, scan, { kind: 'kill', nodes }));
+    trial(kind, name, nodes, runWithFault(known, scan, { kind: 'kill', nodes }));
   const failures = machines.flatMap((part) => setsDown(part).map((nodes) => down('machines', part.part, nodes)));
   const spike = [trafficSpike({ at, for: scan.for, factor: spikeFactor })];
   const figures = runMetrics(calm, { warmUp: WARM_UP });

@@ -70,6 +70,7 @@ function nemesisIn(world: World, scenario: Scenario, params: Readonly<Record<str
         ...(component?.hostedBy !== undefined && { isHosted: true as const }),
         ...(versions === undefined ? {} : { versions }),
         ...(process && { hasProcess: true as const }),
+        ...(!process && world.topology.hasStreams && { hasStreams: true as const }),
         ...(process?.resetConnections && { hasSockets: true as const }),
         ...(SESSION_SUMMARY in actor.spec && { hasSessions: true as const }),
         ...(EXPERIMENTS in actor.spec && { experiments: true as const }),

@@ -3,12 +3,14 @@
  * when:
  *
  * - the peer does not acknowledge for too long, or the sender crashes. Unsent data is lost.
- * - the peer's process is down, or crashes during the call. Its machine resets the connection.
+ * - the peer's process is down, or ends during the call. Its machine resets the connection at once if it is running, and
+ *   otherwise when it has booted again.
  * - a middlebox forgets the connection while both ends keep running: `breakConnections`.
  *
- * Datagram links report no failures. Destroying a machine resets the calls that it is handling, as a crash does.
- * Requests that arrive later get no reset.
+ * Datagram links report no failures. Simplified: a rebooted machine resets all calls that still wait for it, although TCP
+ * does so only when the caller next sends or retransmits on that connection.
  */
+import { s } from '../base/time.ts';
 import { connectionReset } from './call-error.ts';
 import { CallOp, Response } from './call.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
@@ -18,6 +20,8 @@ import type { Envelope } from './network.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
 
+/** A connection is reset after this long without progress. */
+export const RESET_AFTER = s(15);
 const RESET_SIZE_BYTES = 64;
 
 const resetOf = (call: CallOp, why: string): Response => new Response(call, false, connectionReset(why));
@@ -49,12 +53,34 @@ export function giveUpStreamsOf(world: World, node: Node): void {
 export function refuseConnection(world: World, call: CallOp, node: Node): void {
   const caller = call.callerNode as Node;
   if (!isStream(world, caller, node) || node.status === 'gone' || caller === node) return;
-  notifyCaller(world, call, node, `${node.id} is ${node.status}`);
+  if (!isSilentTo(node, caller)) return notifyCaller(world, call, node, `${node.id} is ${node.status}`);
+  resetAfterBoot(world, call, node);
+  if (call.timeout <= RESET_AFTER) return;
+  // No machine acknowledges the request, so the caller's machine gives up, as it does in a partition.
+  const fire = (): void => {
+    notifyOwnMachine(world, call, `connection to ${node.id} timed out`);
+    world.drain();
+  };
+  world.after(RESET_AFTER, { fire });
+}
+
+/** Returns whether a node's machine is off, and nothing on the path resets the connections of `peer` for it. */
+export const isSilentTo = (node: Node, peer: Node): boolean =>
+  node.silence !== undefined && !node.world.network.link(peer, node).law.resetOnCrash;
+
+function resetAfterBoot(world: World, call: CallOp, node: Node): void {
+  node.silence?.add({
+    isOpen: () => call.waiting && call.life === (call.callerNode as Node).life,
+    reset: () => notifyCaller(world, call, node, `${node.id} has rebooted`),
+  });
 }
 
 /** Resets the connection of a call whose callee crashed while handling it. */
 export function hangUp(world: World, call: CallOp, node: Node): void {
-  if (isStream(world, call.callerNode as Node, node)) notifyCaller(world, call, node, `${node.id} crashed`);
+  const caller = call.callerNode as Node;
+  if (!isStream(world, caller, node)) return;
+  if (isSilentTo(node, caller)) resetAfterBoot(world, call, node);
+  else notifyCaller(world, call, node, `${node.id} crashed`);
 }
 
 /** Fails a call locally, without network latency. A paused caller sees the failure when it resumes. */

@@ -53,3 +53,17 @@ export const connectionReset = (message: string): CallError => new CallError('re
 
 /** Creates the error for a full CPU queue. The request was not started. */
 export const overloaded = (message: string): CallError => new CallError('overloaded', 'queue-full', message, true);
+
+/**
+ * Returns the failure that a caller sees if its callee responds with `error`. The timeout or reset of another connection
+ * keeps its code, but arrives as an ordinary response, as a 502 or 504 does in HTTP.
+ */
+export const asResponse = (error: CallError): CallError =>
+  error.code === error.kind && isOfConnection(error.code)
+    ? new CallError('rejected', error.code, error.message, error.definite, error.detail)
+    : error;
+
+const isOfConnection = (code: string): boolean => code === 'timeout' || code === 'reset';
+
+/** Returns whether a callee has responded that one of its own calls timed out or was reset. */
+export const isPassedOn = ({ kind, code }: CallError): boolean => kind === 'rejected' && isOfConnection(code);

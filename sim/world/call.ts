@@ -2,7 +2,7 @@
 import { Behaviour } from '../base/behaviour.ts';
 import { NO_EVENT } from '../kernel/event-queue.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
-import { CallError, reject, timeout } from './call-error.ts';
+import { asResponse, CallError, reject, timeout } from './call-error.ts';
 import { EventKind } from './event-kind.ts';
 import type { FlowEnd } from './flow.ts';
 import type { Node } from './node.ts';
@@ -138,8 +138,17 @@ export class Response {
   }
 }
 
+/** Creates the response to a call. A custom actor chooses the kinds of its errors itself. */
+export function responseTo(call: CallOp, succeeded: boolean, value: unknown): Response {
+  if (succeeded) return call.spoilt ? badVersionResponse(call) : new Response(call, true, value);
+  const { id, guard, world } = call.to;
+  const isConverted = value instanceof CallError && guard === undefined && world.behaviour > Behaviour.v0_7;
+  // A model that resets its own connection names itself in `detail`.
+  return new Response(call, false, isConverted && value.detail !== id ? asResponse(value) : value);
+}
+
 /** Creates the error response of a bad version. The caller cannot tell whether the request took effect. */
-export function badVersionResponse(call: CallOp): Response {
+function badVersionResponse(call: CallOp): Response {
   const why = call.to.release.errorInjections.some(({ isBrownOut }) => isBrownOut)
     ? 'is browned out'
     : 'runs a bad version';

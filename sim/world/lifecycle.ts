@@ -1,4 +1,5 @@
 /** The node lifecycle: boot, crash, restart, pause, resume, disk wipe and permanent loss. */
+import { Behaviour } from '../base/behaviour.ts';
 import { guarded } from '../base/guarded.ts';
 import { instantText, NEVER } from '../base/time.ts';
 import { giveUpStreamsOf, hangUp } from './broken-connection.ts';
@@ -8,6 +9,7 @@ import type { DiskLoss } from './disk.ts';
 import type { Effect } from './effect.ts';
 import { restoreSendOrder } from './held-segments.ts';
 import type { Node } from './node.ts';
+import { Silence } from './silence.ts';
 import { loseUnsent, sendUnsent } from './unsent-messages.ts';
 import { OperationWithheld } from './operation-limits.ts';
 import type { World } from './world.ts';
@@ -32,6 +34,8 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   node.reconsider();
   if (world.trace !== undefined) queue.currentCause = world.trace.at('boot', node, spec.role, before);
   world.steps?.note(node, 'boots', spec.role);
+  node.silence?.end();
+  node.silence = undefined;
   if (world.trace !== undefined) tracePartialCrash(world, node);
   const lostState = fresh ? undefined : node.state;
   node.state = !fresh && spec.recover !== undefined ? spec.recover(node.disk, node.ctx) : spec.init(node.ctx);
@@ -65,9 +69,13 @@ function pollNtp(world: World, node: Node): void {
   world.after(ntp.every, { fire: () => pollNtp(world, node) });
 }
 
+/** What the peers of a crashed node notice. A `reset` stands for a failing process, whose machine keeps responding. */
+export type CrashSign = 'silence' | 'reset';
+
 /** Crashes a node, which loses all volatile state. Returns false if it was already down. */
-export function crash(world: World, node: Node, by?: Effect): boolean {
+export function crash(world: World, node: Node, by?: Effect, sign: CrashSign = 'silence'): boolean {
   if (node.status === 'gone') return false;
+  if (sign === 'silence' && world.behaviour > Behaviour.v0_7) node.silence ??= new Silence();
   if (node.status !== 'crashed') {
     node.hasExited = false;
     reportPowerLoss(world, node, endProcess(world, node, 'machine'), by);

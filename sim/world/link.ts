@@ -89,6 +89,8 @@ export interface LinkSettings {
   readonly transport: 'datagram' | 'stream';
   /** True for a stream link on which each call has its own connection. */
   readonly pooled: boolean;
+  /** True if a connection is reset at once when the receiver's machine loses power. */
+  readonly resetOnCrash: boolean;
   /** True if a send only needs to sample a latency. */
   readonly plain: boolean;
 }

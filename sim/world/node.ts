@@ -37,6 +37,7 @@ import type { Unsent } from './unsent-messages.ts';
 import type { NodeComponent } from './node-component.ts';
 import { OpenOperations } from './open-operations.ts';
 import { Pool } from './pool.ts';
+import type { Silence } from './silence.ts';
 import type { World } from './world.ts';
 import { FaultPoints } from './fault-points.ts';
 import type { KeyedTimers } from './keyed-timers.ts';
@@ -191,6 +192,8 @@ export class Node {
   declare restartsAtOnce?: () => boolean;
   /** True if the process has exited while the machine is still running. */
   hasExited = false;
+  /** @internal Set while the machine has no power or is booting. */
+  silence: Silence | undefined = undefined;
   /** True if the process has exited and will be replaced, as soon as no fault prevents that. */
   awaitsRestart = false;
   /** Whether the process has been sent a signal that stops it. */

@@ -7,7 +7,7 @@
  * a connection takes no time.
  */
 import { ms, s, type Micros } from '../base/time.ts';
-import { giveUpSegment } from './broken-connection.ts';
+import { giveUpSegment, RESET_AFTER } from './broken-connection.ts';
 import type { CallOp, Response } from './call.ts';
 import { credit } from './effect.ts';
 import { EventKind } from './event-kind.ts';
@@ -18,8 +18,6 @@ import type { World } from './world.ts';
 
 const FIRST_RETRANSMISSION = ms(200);
 const LONGEST_RETRANSMISSION = s(3);
-/** A connection is reset after this long without progress. */
-export const RESET_AFTER = s(15);
 
 /** Returns the delay before the next retransmission, given the number of earlier ones. */
 export const retransmissionDelay = (attempts: number): Micros =>

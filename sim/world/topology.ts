@@ -6,6 +6,7 @@
  * zone, 800 µs between zones and 40 ms between regions, each log-normal with a light tail.
  */
 import { Behaviour } from '../base/behaviour.ts';
+import { ConfigError } from '../base/errors.ts';
 import { numberWithin } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -61,6 +62,12 @@ export interface LinkOptions {
    * @defaultValue `'multiplexed'`
    */
   readonly connections?: 'multiplexed' | 'pooled';
+  /**
+   * Whether a caller's connection is reset at once when its peer's machine crashes, as behind a proxy that watches the
+   * machine. Otherwise the caller waits until its timeout, or until the machine has booted again.
+   * @defaultValue `false`
+   */
+  readonly resetOnCrash?: boolean;
 }
 
 /** The options of `world.links`: settings for all links, with overrides. */
@@ -96,6 +103,7 @@ const LINK_OPTIONS: OptionFields<LinkOptions> = {
   bytesPerSecond: true,
   transport: true,
   connections: true,
+  resetOnCrash: true,
 };
 const NETWORK_OPTIONS: OptionFields<NetworkOptions> = {
   ...LINK_OPTIONS,
@@ -132,6 +140,8 @@ const lawOf = (options: LinkOptions): LinkSettings => {
   const bytesPerSecond = options.bytesPerSecond ?? Infinity;
   numberWithin(bytesPerSecond, 'links.bytesPerSecond', { above: 0, max: Infinity });
   const connections = oneOf(options.connections ?? 'multiplexed', ['multiplexed', 'pooled'], 'links.connections');
+  const { resetOnCrash = false } = options;
+  if (typeof resetOnCrash !== 'boolean') throw new ConfigError('links.resetOnCrash', resetOnCrash, 'true or false');
   const law = {
     latency: compile(options.latency ?? DEFAULT_LATENCY.zone),
     loss: probability(options.loss, 'links.loss'),
@@ -141,6 +151,7 @@ const lawOf = (options: LinkOptions): LinkSettings => {
     bytesPerSecond,
     transport: options.transport ?? 'datagram',
     pooled: options.transport === 'stream' && connections === 'pooled',
+    resetOnCrash,
     plain: false,
   };
   // Adding this field after a spread would create a hidden class for each call, which every send would then meet.
@@ -156,6 +167,8 @@ export class Topology {
   mayDelay: (from: number, to: number) => boolean = () => true;
   /** These act as `datagram`. They only get a warning, because earlier releases accepted them. */
   readonly unknownTransports = new Set<string>();
+  /** Whether any link is a stream. */
+  hasStreams = false;
   private readonly behaviour: Behaviour;
   private options: NetworkOptions = {};
   /** The `regions` of each call of `set`. */
@@ -193,6 +206,7 @@ export class Topology {
     ]) {
       if (part === undefined) continue;
       const { transport } = lawOf(part);
+      this.hasStreams ||= transport === 'stream';
       if (transport !== 'datagram' && transport !== 'stream') this.unknownTransports.add(String(transport));
     }
   }

@@ -16,7 +16,7 @@ import { Metrics } from '../metrics/metrics.ts';
 import { RandomStream } from '../random/stream.ts';
 import { Digest } from '../trace/digest.ts';
 import type { Actor, Flow, NodeRef } from './actor.ts';
-import { type CallOp, Response, badVersionResponse } from './call.ts';
+import { type CallOp, responseTo } from './call.ts';
 import type { CallError } from './call-error.ts';
 import type { CheckTimers } from './check-timers.ts';
 import { CompiledActor, MessageNames, type TimerStep } from './compiled-actor.ts';
@@ -437,7 +437,7 @@ export class World {
     call.to.callObserver?.(succeeded ? 'replied' : 'rejected', call, this.now, value);
     if (this.recorder !== undefined && succeeded && isModel && caller.guard === undefined)
       this.recorder.seal(value, call.to.id, `the reply to ${call.message}`);
-    const response = call.spoilt && succeeded ? badVersionResponse(call) : new Response(call, succeeded, value);
+    const response = responseTo(call, succeeded, value);
     this.network.send(call.to.index, caller.index, EventKind.response, 0, response, call.replySizeBytes);
   }
 

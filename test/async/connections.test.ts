@@ -6,6 +6,7 @@ import {
   crash,
   destroy,
   nemesisOf,
+  kill,
   partition,
   partitionOneWay,
   pause,
@@ -48,9 +49,16 @@ test('a reset closes both ends, also of an idle connection', async () => {
 test.each([
   ['a', 'b'],
   ['b', 'a'],
-])('a crash of %s closes the end of %s', async (node, other) => {
-  const notes = await chatUnder(crash({ node, at: '1200ms', for: '100ms' }));
+])('a kill of %s closes the end of %s', async (node, other) => {
+  const notes = await chatUnder(kill({ node, at: '1200ms', for: '100ms' }));
   expect(notes).toEqual(['b gets 1 at 1 s', `${other} closes at 1 s: reset`]);
+});
+
+test('after a crash, an idle end notices nothing, and one that sends waits for the boot or gives up', async () => {
+  const down = (node, time) => chatUnder(crash({ node, at: '1200ms', for: time }));
+  expect(await down('a', '100ms')).toEqual(['b gets 1 at 1 s']);
+  expect(await down('b', '4s')).toEqual(['b gets 1 at 1 s', 'a closes at 5 s: reset']);
+  expect(await down('b', '20s')).toEqual(['b gets 1 at 1 s', 'a closes at 17 s: reset']);
 });
 
 test('a node that has rebooted unnoticed resets the connection at its next message', async () => {
@@ -62,8 +70,8 @@ test('a node that has rebooted unnoticed resets the connection at its next messa
   expect(await chatUnder(...faults)).toEqual(['b gets 1 at 1 s', 'a closes at 2 s: reset']);
 });
 
-test('a node that crashes with a message unsent runs no handler, and its peer gets the reset', async () => {
-  const notes = await chatUnder(cut('1s'), crash({ node: 'a', at: '2100ms', for: '10ms' }));
+test('a node that is killed with a message unsent runs no handler, and its peer gets the reset', async () => {
+  const notes = await chatUnder(cut('1s'), kill({ node: 'a', at: '2100ms', for: '10ms' }));
   expect(notes).toEqual(['b gets 1 at 1 s', 'b closes at 3 s: reset']);
 });
 
@@ -95,7 +103,8 @@ test('close delivers what was sent, and messages wait for accept and for a liste
 });
 
 test.each([
-  ['is down', crash({ node: 'b', at: '0s' }), 0],
+  ['is killed', kill({ node: 'b', at: '0s' }), 0],
+  ['has crashed', crash({ node: 'b', at: '0s' }), 15],
   ['is gone', destroy({ node: 'b', at: '0s' }), 15],
   ['is unreachable', partition({ groups: [['a'], ['b']], at: '0s' }), 15],
   ['cannot answer', partitionOneWay({ from: 'b', to: 'a', at: '0s' }), 15],

@@ -1,7 +1,7 @@
 /** Messages, calls and operations, among async nodes and with actors and models. */
 import { expect, test } from '@jest/globals';
 import { client, kvStore, loadBalancer, openLoop, roundRobin } from '../../models/index.ts';
-import { always, asyncNodes, CallError, crash, linearizable, register, reject } from '../../sim/index.ts';
+import { always, asyncNodes, CallError, crash, kill, linearizable, register, reject } from '../../sim/index.ts';
 import { notesOf, now, play, sleep } from './play.ts';
 
 const ids = ['a', 'b'];
@@ -84,13 +84,13 @@ test.each([
   ).toEqual([['timeout', false, time]]);
 });
 
-test('on a stream, a crash resets the call that the node is handling', async () => {
+test('on a stream, a kill resets the call that the node is handling', async () => {
   const main = between(
     (node, note) => node.call('b', 'x', 0, '3s').catch(({ code }) => note([code, now()])),
     () => sleep(2000),
   );
   const around = (world) => world.links({ transport: 'stream' });
-  expect(await notesOf(main, { ids, around, faults: [crash({ node: 'b', at: '1s' })] })).toEqual([['reset', 1000]]);
+  expect(await notesOf(main, { ids, around, faults: [kill({ node: 'b', at: '1s' })] })).toEqual([['reset', 1000]]);
 });
 
 test('an async node and an actor call each other', async () => {

@@ -31,7 +31,7 @@ describe('a cache that is listed under `calls`', () => {
     const parts = partsWith('instances: 3', { calls: 'redis', users: 'keys: 10' });
     const misses = (result: RunResult) => [1, 2, 3].reduce((n, i) => n + counterOf(result, `redis.${i}`, 'misses'), 0);
     expect(misses(runLines({ parts, seconds: 3 }))).toBe(10);
-    expect(successRate(runLines({ parts, seconds: 3, faults: ['crash: redis.1, at: 1500ms'] }))).toBe(1);
+    expect(successRate(runLines({ parts, seconds: 3, faults: ['kill: redis.1, at: 1500ms'] }))).toBe(1);
   });
 
   test.each([

@@ -75,7 +75,7 @@ test.each([
     `lb: { type: lb, outlier detection: { ejection time: 4s, interval: 100ms, max ejected: 100% }, calls: api, ${fields} }`,
     'api: { type: server, instances: 2 }',
   ];
-  const result = runLines({ parts, faults: ['crash: api, at: 1s, for: 1s'], seconds: 8 });
+  const result = runLines({ parts, faults: ['kill: api, at: 1s, for: 1s'], seconds: 8 });
   expect([successRate(result, 3, 5), successRate(result, 6)]).toEqual([expected, 1]);
 });
 

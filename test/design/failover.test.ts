@@ -82,7 +82,7 @@ describe.each(['kv store', 'sql database'])('a replicated %s', (type) => {
   });
 
   test('with strict serves only reads until the standby is back', () => {
-    const result = runWith("replicas: '1, sync', strict: yes", ['crash: db.1, at: 1500ms, for: 3s'], 7);
+    const result = runWith("replicas: '1, sync', strict: yes", ['kill: db.1, at: 1500ms, for: 3s'], 7);
     const outcomes = new Set(requestsBetween(result, 3, 4.4).map(({ f, outcome }) => `${f} ${outcome}`));
     expect(outcomes).toEqual(new Set(['read ok', 'write fail']));
     expect(successRate(result, 5.3)).toBe(1);

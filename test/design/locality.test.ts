@@ -42,8 +42,8 @@ describe.each(Object.entries(CALLERS))('`prefer` of %s', (_, caller) => {
 });
 
 test.each([
-  ['reads after a reset', '100%', 'retries: 0', 'crash'],
-  ['retried writes after a reset', '0%', 'retries: 1', 'crash'],
+  ['reads after a reset', '100%', 'retries: 0', 'kill'],
+  ['retried writes after a reset', '0%', 'retries: 1', 'kill'],
   ['retried writes after a timeout', '0%', 'retries: 1, timeout: 200ms', 'pause'],
 ])('a failover loses no %s', (_, reads, options, fault) => {
   const parts = [users(`{ api: { prefer: same zone, ${options} } }`, reads), api()];

@@ -1,7 +1,7 @@
 /** A monitor shortens the repair of exactly those failures that make its probes fail in a simulation. */
 import { expect, test } from '@jest/globals';
 import { machinesOf, scenarioOf } from '../../design/index.ts';
-import { crash, run, schedule } from '../../sim/index.ts';
+import { kill, run, schedule } from '../../sim/index.ts';
 import { counterOf, designOf } from '../support/run-design.ts';
 
 const MONITOR = 'watch: { type: monitor, probe interval: every 100ms, repair time: within 6m, calls: a }';
@@ -16,7 +16,7 @@ const repairedSooner = (parts: readonly string[], monitors?: string[]): readonly
 /** The components whose first node, when down, makes probes fail in the fourth second. */
 function detectedInSimulation(parts: readonly string[]): readonly string[] {
   const failures = (node: string, seconds: number): number => {
-    const faults = schedule([crash({ node, at: '1s' })]);
+    const faults = schedule([kill({ node, at: '1s' })]);
     return counterOf(
       run(scenarioOf(designWith(parts, [MONITOR], seconds)), { seed: '1', faults }),
       'watch',

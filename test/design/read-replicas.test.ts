@@ -64,7 +64,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
         ...(front === 'client' ? [] : [FRONTS[front]]),
         `db: { type: ${type}, replicas: 2, read from: replicas }`,
       ],
-      faults: ['crash: db.3, at: 2s'],
+      faults: ['kill: db.3, at: 2s'],
       seconds: 4,
     });
     const [primary, survivor, lost] = replicaReads(result);
@@ -78,7 +78,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
 
   test('reads from the primary only while no replica is up', () => {
     const parts = partsWith('replicas: 1, read from: replicas');
-    const result = runLines({ parts, faults: ['crash: db.2, at: 2s, for: 1s'], seconds: 7 });
+    const result = runLines({ parts, faults: ['kill: db.2, at: 2s, for: 1s'], seconds: 7 });
     const onPrimary = requestsBetween(result).length - replicaReads(result)[1];
     expect(successRate(result)).toBe(1);
     expect(onPrimary).toBeGreaterThanOrEqual(requestsBetween(result, 2, 3).length - 1);
@@ -87,7 +87,7 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
 
   test('keeps serving reads during a failover, and then avoids the new primary', () => {
     const parts = partsWith('replicas: 2, read from: replicas');
-    const result = runLines({ parts, faults: ['crash: db.1, at: 2s'], seconds: 6 });
+    const result = runLines({ parts, faults: ['kill: db.1, at: 2s'], seconds: 6 });
     expect(successRate(result)).toBe(1);
     expect(replicaReads(result)[2]).toBeGreaterThan(requestsBetween(result, 3).length);
   });

@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
-import { crash, measureAvailability, run, s, type AvailabilityResult } from '../../sim/index.ts';
+import { kill, measureAvailability, run, s, type AvailabilityResult } from '../../sim/index.ts';
 
 const FOLDER = 'examples/journey';
 
@@ -51,7 +51,7 @@ test('[I4] two data centres survive the loss of either, because DNS and the repl
     const nodes = machinesOf(parseDesign(text, 'step').design).flatMap(({ nodes: ids, zones, up }) =>
       ids.filter((_, i) => up < 1 && zones[i]?.startsWith(region)),
     );
-    const faults = nodes.map((node) => crash({ node, at: '2s', for: '2.5s' }));
+    const faults = nodes.map((node) => kill({ node, at: '2s', for: '2.5s' }));
     const { operations } = run(scenario, { seed: '1', params: { 'visitors.rate': '50/s' }, faults });
     const outcomes = (from, to) =>
       new Set(

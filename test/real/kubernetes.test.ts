@@ -60,7 +60,7 @@ describe('the autoscaler', () => {
   ])('with `%s`, it scales out when half of the instances are down: %s', (field, scales) => {
     const result = service(
       `service time: 110ms, autoscale: { min: 2, max: 5, cpu: 65%, ${field} }`,
-      ['crash: api.1, at: 1s'],
+      ['kill: api.1, at: 1s'],
       17,
     );
     expect(counterOf(result, 'api.controller', 'scaled') > 0).toBe(scales);

@@ -74,12 +74,12 @@ describe('the strategies', () => {
 
 test('reactive schedules leave a node time to boot before they take down its only replica', () => {
   const scenario = named('origin-outage-second-origin');
-  const options = { seed: 's', params: { rate: 10 }, profile: profileNamed('crashes'), strategy: 'reactive' };
+  const options = { seed: 'f', params: { rate: 10 }, profile: profileNamed('crashes'), strategy: 'reactive' };
   const space = new SearchSpace(scenario, options);
   const gaps = [0, 1, 2, 3, 4, 5, 6, 7].flatMap((index) => {
     const { faults } = space.trial(index);
     return faults
-      .filter(({ kind }) => kind === 'crash')
+      .filter(({ kind }) => kind === 'crash' || kind === 'kill')
       .flatMap((first) =>
         faults
           .filter(({ node, at }) => node !== first.node && at >= first.at)

@@ -79,9 +79,9 @@ test('with a cost per message, a full CPU queue rejects requests and drops one-w
 test.each([
   ['stream', 'reset'],
   ['datagram', 'timeout'],
-])('a crash before the handler of a %s request starts gives a %s', (transport, code) => {
+])('with `resetOnCrash`, a crash before the handler of a %s request starts gives a %s', (transport, code) => {
   const world = calling((ctx, to) => [ctx.call(to, 'put', 1, { timeout: ms(50) })], { perMessage: constant(ms(10)) });
-  world.links({ transport });
+  world.links({ transport, resetOnCrash: true });
   world.at(ms(5), { fire: () => crash(world, world.named('server')) });
   expect(outcomesOf(world)).toMatchObject([{ error: { code, definite: false } }]);
 });
@@ -125,9 +125,9 @@ test.each([
 test.each([
   ['before', 'timeout', 500],
   ['after', 'reset', ms(5)],
-])('destroying a server %s a request arrives gives a %s', (_, code, at) => {
+])('with `resetOnCrash`, destroying a server %s a request arrives gives a %s', (_, code, at) => {
   const world = calling((ctx, to) => [ctx.call(to, 'put', 1, { timeout: ms(50) })], { perMessage: constant(ms(10)) });
-  world.links({ transport: 'stream' });
+  world.links({ transport: 'stream', resetOnCrash: true });
   world.at(at, { fire: () => destroy(world, world.named('server')) });
   expect(outcomesOf(world)).toMatchObject([{ error: { code } }]);
 });

@@ -198,7 +198,7 @@ describe('a stream', () => {
   });
 
   test.each(['datagram', 'stream'] as const)(
-    'a crash of the callee over %s causes the failure typical of that transport',
+    "a crash of the callee's process over %s causes the failure typical of that transport",
     (transport) => {
       const world: World = new World({ seed: 'crash' });
       world.links({ latency: { kind: 'constant', value: 1_000 }, transport });
@@ -215,7 +215,7 @@ describe('a stream', () => {
         }),
       });
       world.start();
-      world.at(ms(5), { fire: () => void crash(world, world.named('b')) });
+      world.at(ms(5), { fire: () => void crash(world, world.named('b'), undefined, 'reset') });
       drive(world, s(5));
       const expected =
         transport === 'stream' ? ['reset at 6000', 'reset at 8000'] : ['timeout at 500000', 'timeout at 1000000'];

@@ -122,7 +122,7 @@ describe('the end of a process', () => {
   });
 
   test.each([
-    ['stream', 'reset', ms(51)],
+    ['stream', 'reset', ms(152)],
     ['datagram', 'timeout', ms(200)],
   ])('loses a stalled response: on a %s link, the caller gets a %s', (transport, kind, at) => {
     const world = newWorld();

@@ -49,6 +49,8 @@ export interface Service {
   partOf?: Service;
   /** The queue that a worker consumes. */
   queue?: Service;
+  /** Set for a broker that is written as a log, each of whose workers receives every message. */
+  isLog?: boolean;
   /** The number of jobs that each instance of a worker processes at the same time. */
   concurrency?: Setting;
   /** The number of connections from each instance of a pooler to its database. */

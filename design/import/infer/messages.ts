@@ -66,7 +66,23 @@ function groupOf({ workload }: Service, broker: Service): string {
   return flag ?? variable ?? `${code} ${command}`;
 }
 
-/** Replaces a broker that has several consumer groups with one queue for each, to all of which the producers publish. */
+const KAFKA = anyWord('kafka redpanda');
+
+/** Returns whether each group of a Kafka cluster is one program, and reads the messages of all other callers. */
+function isOneTopic(broker: Service, groups: readonly (readonly Service[])[], callers: readonly Service[]): boolean {
+  const workers = groups.flat();
+  const producers = callers.filter((one) => !workers.includes(one));
+  const readsAll = (members: readonly Service[]): boolean => {
+    const own = producersFor(members, callers);
+    return members.length === 1 && own.length === producers.length && own.every((one) => producers.includes(one));
+  };
+  return KAFKA.test(dashed(broker.workload.image)) && producers.length > 0 && groups.every(readsAll);
+}
+
+/**
+ * Makes a broker that has several consumer groups a log, or else replaces it with one queue for each group, to all of which
+ * the producers publish.
+ */
 export function separateGroups(graph: Graph): void {
   const callersOf = graph.callers();
   for (const [broker, workers] of groupBy(graph.services, ({ queue }) => (queue === undefined ? [] : [queue]))) {
@@ -78,6 +94,11 @@ export function separateGroups(graph: Graph): void {
         broker.guesses.push(
           'its workers compete for the same messages; use one queue for each topic or consumer group',
         );
+      continue;
+    }
+    if (isOneTopic(broker, groups, producers)) {
+      for (const worker of workers) worker.calls.delete(broker);
+      broker.isLog = true;
       continue;
     }
     for (const members of groups) {

@@ -30,14 +30,16 @@ export function timeoutFor(sizes: readonly Size[]): number | undefined {
 
 export function componentLines(service: Service, sizing: Sizing, isBalanced: boolean): readonly string[] {
   const type =
-    service.balances === undefined ? (clusterTypeOf(service) ?? TYPES[service.role] ?? 'server') : 'load balancer';
+    service.balances === undefined
+      ? (logTypeOf(service) ?? clusterTypeOf(service) ?? TYPES[service.role] ?? 'server')
+      : 'load balancer';
   const size = sizing.of(service);
   const fields =
     type === 'server'
       ? serverFields(service, size, isBalanced)
       : type === 'load balancer'
         ? balancerFields(service, sizing)
-        : otherFields(service, size);
+        : (logFields(service, sizing) ?? otherFields(service, size));
   const { name, workload } = service;
   return [
     ...service.guesses.slice(0, 6).map((guess) => comment(`guess: ${guess}`, 140)),
@@ -74,6 +76,23 @@ function balancerFields(service: Service, sizing: Sizing): readonly string[] {
     ),
     ...entry('policy', service.balances === 'round robin' ? undefined : service.balances),
     ...entry('timeout', timeout && formatMillis(timeout), 'guess'),
+  ];
+}
+
+const logTypeOf = ({ isLog, queue }: Service): string | undefined =>
+  isLog === true ? 'kafka' : queue?.isLog === true ? 'log processor' : undefined;
+
+function logFields(service: Service, sizing: Sizing): readonly string[] | undefined {
+  const size = sizing.of(service);
+  if (service.isLog === true)
+    return entry('partitions', size.partitions, 'guess: one for each thread of the largest group');
+  if (service.queue?.isLog !== true) return undefined;
+  const consumes = service.messaging?.consumes;
+  return [
+    ...instanceLines(size),
+    ...entry('source', service.queue.name, consumes === undefined ? 'guess' : `from ${consumes}`),
+    ...entry('concurrency', concurrencyOf(size), 'guess'),
+    ...cpuLines(size),
   ];
 }
 

@@ -18,6 +18,8 @@ const MAX_LINKS = 50_000;
 /** The limits of a design, for one instance and for all workers. */
 const MAX_CONCURRENCY = 10_000;
 const MAX_TOTAL_CONCURRENCY = 100_000;
+/** More partitions would make the run slow. */
+const MAX_PARTITIONS = 24;
 /** The time for a round trip on the default network, with a margin, in milliseconds. */
 const ROUND_TRIP = 1;
 
@@ -31,6 +33,8 @@ export interface Size {
   readonly cpuTarget: number | undefined;
   /** The jobs or connections that an instance has in progress at most. Undefined if there is no limit. */
   slots: number | undefined;
+  /** The number of partitions of a log. */
+  partitions?: number;
   /** The mean, in milliseconds. */
   serviceTime: number;
   /** The share of requests for which it calls each callee. */
@@ -58,6 +62,7 @@ export function sizeGraph(graph: Graph): Sizing {
   const sizes = new Map(graph.services.map((one) => [one, initialSize(one, cap, routing)]));
   const of = (service: Service): Size => sizes.get(service) as Size;
   limitConcurrency(graph, of);
+  partitionLogs(graph, sizes);
   const successorsOf = graph.successors();
   const order = calleesFirst(graph.services, successorsOf);
   const fanOut = new Map<Service, number>();
@@ -96,6 +101,19 @@ function limitConcurrency(graph: Graph, of: (service: Service) => Size): void {
   for (const worker of workers.filter((one) => (of(one).slots ?? 0) > cap)) {
     of(worker).slots = cap;
     graph.warn(`The concurrency of ${worker.name} is reduced to ${cap}, to fit the limits of a design.`);
+  }
+}
+
+/** Gives each consumer of a log a thread for each core, and the log a partition for each thread of its largest group. */
+function partitionLogs(graph: Graph, sizes: Map<Service, Size>): void {
+  for (const worker of graph.withRole('worker')) {
+    const log = worker.queue?.isLog === true ? sizes.get(worker.queue) : undefined;
+    if (log === undefined) continue;
+    const size = sizes.get(worker) as Size;
+    const instances = Math.min(size.instances, MAX_PARTITIONS);
+    const cores = Math.min(size.cores, Math.floor(MAX_PARTITIONS / instances));
+    sizes.set(worker, { ...size, instances, cores, slots: cores });
+    log.partitions = Math.max(log.partitions ?? 1, instances * cores);
   }
 }
 
@@ -175,7 +193,7 @@ function assignShares(
   fanOut: ReadonlyMap<Service, number>,
 ): number {
   const isChoice = (one: Service): boolean =>
-    service.balances !== undefined || service.role === 'broker' || routes.has(one);
+    service.balances !== undefined || (service.role === 'broker' && service.isLog !== true) || routes.has(one);
   // A backup takes no load from the other backends, and is sized like one of them.
   const choices = next.filter((one) => isChoice(one) && service.calls.get(one)?.isBackup !== true).length || 1;
   const natural = (one: Service): number => (isChoice(one) ? 1 / choices : 1);

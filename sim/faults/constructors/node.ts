@@ -18,7 +18,8 @@ export interface CrashOptions extends TimedOnNode {
  *
  * The node loses its state, timers, flows and CPU work. Its disk keeps all synced writes. The fate of other writes is
  * random, unless the node's `disk.crashKeeps` specifies it. Messages that the node has already sent still arrive.
- * Messages that reach it while it is down are lost, so callers time out or, on a stream, get `reset`.
+ * Messages that reach it while it is down are lost, so callers time out. On a stream, those that still wait when it has
+ * booted get `reset`.
  *
  * After `for`, the node boots (`bootTime`, 100 ms by default) and recovers from its disk. Without `for`, it stays down
  * until a `restart`. If several faults hold a node down, it restarts when the last one ends.

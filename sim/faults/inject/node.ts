@@ -61,7 +61,7 @@ export function holdDown(force: ActiveFault, node: Node, outages: Outages): void
 
 function crashInLoop(fault: FaultOf<'crash-loop'>, force: ActiveFault, node: Node, outages: Outages): void {
   const down = (): void => {
-    outages.hold(node, force.effect);
+    outages.hold(node, force.effect, 'reset');
     force.after(fault.down, () => outages.releaseHold(node, force.effect));
     force.after(fault.every, down);
   };

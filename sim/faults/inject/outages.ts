@@ -3,7 +3,7 @@
  * when the last one releases it. A crash without a restart leaves the node down until a `restart` fault.
  */
 import { credit, type Effect } from '../../world/effect.ts';
-import { crash, destroy, pause, restart, resume, wipe } from '../../world/lifecycle.ts';
+import { crash, destroy, pause, restart, resume, wipe, type CrashSign } from '../../world/lifecycle.ts';
 import type { Node } from '../../world/node.ts';
 import { restartProcess } from '../../world/process.ts';
 import type { World } from '../../world/world.ts';
@@ -18,9 +18,9 @@ export class Outages {
   }
 
   /** Crashes the node and holds it down until `releaseHold`. */
-  hold(node: Node, effect: Effect): void {
+  hold(node: Node, effect: Effect, sign?: CrashSign): void {
     this.holds.set(node, [...(this.holds.get(node) ?? []), effect]);
-    this.crash(node, effect);
+    this.crash(node, effect, sign);
   }
 
   /** Keeps the node's process from starting until `releaseHold`, or without an effect until a `restart` fault. */
@@ -82,8 +82,8 @@ export class Outages {
     if (node.status === 'paused') credit(node.pauseEffects);
   }
 
-  private crash(node: Node, effect: Effect): void {
-    if (crash(this.world, node, effect)) effect.count++;
+  private crash(node: Node, effect: Effect, sign?: CrashSign): void {
+    if (crash(this.world, node, effect, sign)) effect.count++;
   }
 }
 

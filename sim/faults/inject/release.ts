@@ -90,7 +90,7 @@ function crashRepeatedly(after: number, down: number, force: ActiveFault, node: 
   let isOver = false;
   const die = (): void => {
     if (isOver) return;
-    outages.hold(node, force.effect);
+    outages.hold(node, force.effect, 'reset');
     force.after(down, start);
   };
   const start = (): void => {

@@ -29,6 +29,9 @@ import type { FaultFamily } from './family.ts';
 import type { Window } from './arena.ts';
 import type { NemesisNode } from './topology.ts';
 
+/** The share of crashes that end only the process, where peers can notice the difference. */
+export const KILL_SHARE = 0.3;
+
 interface Hit extends Window {
   readonly node: string;
 }
@@ -66,7 +69,7 @@ export const generateCrash: FaultGenerator = (draw) => {
   const { hit } = target;
   if (target.node.hasProcess === true && random.chance(0.4))
     return random.chance(0.5) ? [kill(hit)] : shutdown(draw, target.node, hit);
-  if (!loops) return [crash(hit)];
+  if (!loops) return [target.node.hasStreams === true && random.chance(KILL_SHARE) ? kill(hit) : crash(hit)];
   const every = arena.whole(Math.floor(hit.for / random.between(2, 5)), ms(2));
   return [crashLoop({ ...hit, every, down: arena.whole(Math.floor(every / random.between(2, 4)), ms(1)) })];
 };

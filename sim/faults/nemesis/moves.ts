@@ -18,7 +18,7 @@ import {
 import type { Fault } from '../core/fault.ts';
 import type { TargetedArena } from './targeted-arena.ts';
 import type { FaultFamily } from './family.ts';
-import { sometimesFailover } from './generate-nodes.ts';
+import { KILL_SHARE, sometimesFailover } from './generate-nodes.ts';
 import { idsOf } from './generator.ts';
 import { generatorFor } from './generators.ts';
 import type { NemesisProfile } from './profile.ts';
@@ -42,7 +42,8 @@ function down(arena: TargetedArena, node: NemesisNode | undefined, family: 'cras
   if (node === undefined || !arena.mayHit(node, family)) return [];
   const window = arena.window();
   if (!arena.claim([node], window)) return [];
-  const fault = family === 'pause' ? pause : node.hasProcess === true && arena.random.chance(0.3) ? kill : crash;
+  const mayKill = node.hasProcess === true || node.hasStreams === true;
+  const fault = family === 'pause' ? pause : mayKill && arena.random.chance(KILL_SHARE) ? kill : crash;
   // The spread comes last, because V8 is slow to add a field after one.
   return [fault({ node: node.id, ...window })];
 }

@@ -17,6 +17,8 @@ export interface NemesisNode {
   readonly faultPoints?: readonly string[];
   /** Set if the node's process can end while its machine keeps running, as a program's can. */
   readonly hasProcess?: true;
+  /** @internal Set for an actor whose peers use streams, on which they can distinguish `kill` from `crash`. */
+  readonly hasStreams?: true;
   /** Set if that process uses TCP, which a Maelstrom node does not. */
   readonly hasSockets?: true;
   /** Set for a load generator whose users run sessions. */

@@ -49,6 +49,7 @@ export const SECTION_WITNESSES: Witnesses = {
   duration: ['3s, 4s'],
   seed: ['a, b'],
   'network: latency': [TIMES],
+  'reset on crash': [SWITCH, fault('crash: db', '1500ms')],
   'between zones': [TIMES, 'api: { zones: [a, b] }, db: { zones: a }'],
   'between regions': [TIMES, 'api: { region: [a, b] }, db: { region: a }'],
 

@@ -137,6 +137,8 @@ export const COMPONENT_WITNESSES: Witnesses = {
   replicas: ['"1, async", "1, sync"'],
   'read from': ['primary, replicas', REPLICATED],
   failover: ['300ms, 2s', REPLICATED, fault('crash: it.1', '1s')],
+  'semi sync timeout': ['100ms, 1s', 'it: { replicas: "1, semi-sync" }', fault('pause: it.2', '1500ms')],
+  'projection: lag': ['0s, 300ms', `writers: { ${CONCURRENT_EVENTS} }`],
   strict: [SWITCH, 'it: { replicas: "1, sync" }', fault('crash: it.2', '1500ms')],
   'replication lag': [TIMES, REPLICATED, 'it: { read from: replicas }'],
   'apply time': [TIMES, REPLICATED],
@@ -317,7 +319,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
 const SLOW = fault('slow: to, by: 150ms', '1s');
 /** `$last` is the callee, or its backend if it has one. */
 const LATE = ['call: { timeout: 30ms }', fault('slow: $last, by: 1000x', '1s')];
-const DOWN = fault('crash: to');
+const DOWN = fault('kill: to');
 
 /** The callee is named `to`. `call` stands for the call itself, and `before` for a call to `side` that precedes it. */
 export const CALL_WITNESSES: Witnesses = {

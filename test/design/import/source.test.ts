@@ -1,4 +1,5 @@
 /** The importer finds calls and the direction of messages in source code. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { runDesign, statuses } from '../../support/run-design.ts';
 import { compose, deployment, imported, manifests, object, service } from './imported.ts';
@@ -135,7 +136,7 @@ test('two consumers that publish to each other keep the message that is nearer t
 });
 
 test.each([
-  ['kafka', 'b', ['mq-worker-a', 'mq-worker-b']],
+  ['nats', 'b', ['mq-worker-a', 'mq-worker-b']],
   ['kafka', 'a', ['mq', 'mq']],
   ['rabbitmq', 'b', ['mq', 'mq']],
 ])('on %s, workers of the groups a and %s consume %j', (image, group, queues) => {
@@ -150,6 +151,21 @@ test.each([
   );
   expect([components['worker-a'].queue, components['worker-b'].queue]).toEqual(queues);
   expect(Object.keys(components.web.calls)).toEqual([...new Set(queues)]);
+});
+
+test('a Kafka with two consumer groups is one log, whose groups each get every message', () => {
+  const { components, text } = imported(
+    readFileSync('test/fixtures/designs/production/two-groups.compose.yaml', 'utf8'),
+  );
+  const consumer = { type: 'log processor', source: 'kafka' };
+  expect(components).toMatchObject({
+    kafka: { type: 'kafka' },
+    'billing-consumer': consumer,
+    'mail-consumer': consumer,
+  });
+  expect(Object.keys(components.api.calls)).toEqual(['kafka']);
+  const result = runDesign(text.replace('40s', '6s'));
+  expect([result.status, result.diagnostics.filter(({ code }) => code !== 'short-run')]).toEqual(['held', []]);
 });
 
 test('a start-up probe gives the start-up time, and delays the liveness probe', () => {

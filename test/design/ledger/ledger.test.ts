@@ -18,7 +18,7 @@ const rowOf = ({ ledger }, name) => ledger.find(({ component }) => component ===
 const successes = ({ operations }) => operations.filter((op) => op.outcome === 'ok' && !op.background).length;
 
 const DB = 'db: { type: sql database }';
-const OUTAGE = '{ crash: db, at: 3s, for: 2s }';
+const OUTAGE = '{ kill: db, at: 3s, for: 2s }';
 const WRITES = 'writes: never lost';
 const MESSAGES = 'messages: never lost';
 const UP = 'availability: 1%';

@@ -161,7 +161,7 @@ const LAWS: Record<string, (draft: Draft) => void> = {
     const ejection = { 'consecutive errors': d.pick(1, 2), 'max ejected': '100%' };
     const lb = d.add('load balancer', { ...balancer, 'outlier detection': ejection });
     d.add('clients', { users: 1, 'think time': '40ms', calls: d.route(lb) });
-    const fault = d.pick<Fields>({ crash: api }, { 'brown out': api, probability: '100%' });
+    const fault = d.pick<Fields>({ kill: api }, { 'brown out': api, probability: '100%' });
     const rates = [0, d.pick(10, 50)].map((threshold) => {
       d.components[lb]!['panic threshold'] = `${threshold}%`;
       return successRate(d.run({ faults: [{ ...fault, at: '1s', for: '1s' }] }), 2.3);
@@ -207,7 +207,7 @@ const LAWS: Record<string, (draft: Draft) => void> = {
     const result = d.run({
       duration: '5s',
       network: { 'between regions': '30ms' },
-      faults: [{ crash: local, at: '2s' }],
+      faults: [{ kill: local, at: '2s' }],
     });
     expect(requestsBetween(result, 0, 1.9).filter((op) => op.completedAt - op.invokedAt > ms(60))).toHaveLength(0);
     expect(successRate(result, 3)).toBe(1);

@@ -26,7 +26,7 @@ test.each([
   ['nodes: 3', 'crash', 'held'],
   ['conflicts: version vectors', 'crash', 'held'],
   ['hinted_handoff_enabled: false', 'crash', 'violated'],
-  ['max_hint_window: 200ms', 'crash', 'violated'],
+  ['max_hint_window: 200ms', 'kill', 'violated'],
   ['repair after crash: no', 'crash', 'violated'],
   ['repair after crash: no', 'kill', 'held'],
   ['nodes: 3', 'wipe', 'violated'],

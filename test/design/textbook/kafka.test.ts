@@ -37,7 +37,7 @@ const statuses = (options, key, ...values) => values.map((value) => statusOf(des
 
 describe('brokers', () => {
   test('the page cache survives a killed process, and a power loss only once it is written back', () => {
-    const options = { log: 'replication factor: 1', users: 'rate: 10/s, until: 3s', checks: KEPT };
+    const options = { seconds: 18, log: 'replication factor: 1', users: 'rate: 10/s, until: 3s', checks: KEPT };
     const [crash, kill] = ['crash', 'kill'].map((kind) => `{ ${kind}: log.brokers, at: 5s, for: 1s }`);
     expect(statuses(options, 'faults', crash, kill)).toEqual(BOTH_WAYS);
     const flushed = ['brokers: 1, flush interval: 1s', 'brokers: 1, fsync: always'];
@@ -46,7 +46,7 @@ describe('brokers', () => {
   });
 
   test('a fault that names the log affects its brokers', () => {
-    const options = { users: 'rate: 10/s, until: 3s', checks: KEPT };
+    const options = { seconds: 18, users: 'rate: 10/s, until: 3s', checks: KEPT };
     expect(statuses({ ...options, faults: '{ crash: log, at: 4s, for: 1s }' }, 'type', 'kafka', NEUTRAL)).toEqual(
       BOTH_WAYS,
     );

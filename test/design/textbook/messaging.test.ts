@@ -60,7 +60,7 @@ test.each([0, 1])('acks=%d loses the messages of a leader that is cut off, and a
 test.each(['replication factor: 1', 'min in sync replicas: 3'])(
   'with `%s`, the loss of one broker stops writes',
   (log) => {
-    const options = { faults: '{ crash: topic.brokers.1, at: 2s, for: 5s }', checks: 'availability: 80%' };
+    const options = { faults: '{ kill: topic.brokers.1, at: 2s, for: 5s }', checks: 'availability: 80%' };
     expect([log, 'replication factor: 3'].map((one) => statusOf(topic({ ...options, log: one })))).toEqual(BOTH_WAYS);
   },
 );

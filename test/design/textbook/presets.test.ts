@@ -5,9 +5,11 @@ import { simulate } from './yaml.ts';
 
 test('every preset is a synonym of its type, and has valid values', () => {
   for (const { presets = [], synonyms } of COMPONENT_TYPES)
-    for (const { name, defaults } of presets) {
-      expect(synonyms).toContain(name);
-      expect(Object.keys(defaults).filter((key) => defaults[key] === undefined)).toEqual([]);
+    for (const { name, spellings = [], values } of presets) {
+      expect(synonyms).toEqual(expect.arrayContaining([name, ...spellings]));
+      expect(
+        values.filter(({ field, text }) => (field.keywords?.[text] ?? field.type.parse(text)) === undefined),
+      ).toEqual([]);
     }
 });
 

@@ -26,7 +26,7 @@ test.each(['read your writes', 'monotonic reads'])('%s needs quorums that overla
 });
 
 test('writes to all replicas fail while one is down, and quorum writes succeed', () => {
-  const text = (w) => store(`write quorum: ${w}`, 'availability: 97%', 'faults: [{ crash: db.2, at: 2s, for: 4s }]');
+  const text = (w) => store(`write quorum: ${w}`, 'availability: 97%', 'faults: [{ kill: db.2, at: 2s, for: 4s }]');
   expect(['all', 'quorum'].map(text).map(statusOf)).toEqual(BOTH_WAYS);
 });
 
@@ -37,7 +37,7 @@ test('a write on one replica is lost with its disk @slow', () => {
 });
 
 test('a sloppy quorum takes writes while two replicas are down, and hands them off @slow', () => {
-  const faults = 'faults: [{ crash: [db.1, db.2], at: 2s, for: 3s }]';
+  const faults = 'faults: [{ kill: [db.1, db.2], at: 2s, for: 3s }]';
   const text = (sloppy, checks) =>
     store(`instances: 5, sloppy quorum: ${sloppy}, anti-entropy: never`, checks, faults, 'keys: 1000, reads: 0%');
   for (const check of ['availability: 97%', 'convergence: within 2s'])
@@ -56,7 +56,7 @@ components:
   writers: { type: clients, rate: 20/s, keys: 3, reads: 0%, until: 2500ms, calls: db }
   readers: { type: clients, rate: 20/s, keys: 3, calls: db }
   db: { type: quorum store, ${fields} }
-faults: [{ crash: db.3, at: 1500ms, for: 1500ms }]
+faults: [{ kill: db.3, at: 1500ms, for: 1500ms }]
 checks: { convergence: within 3s }`),
   ).toBe(status);
 });

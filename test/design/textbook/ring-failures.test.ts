@@ -13,7 +13,7 @@ describe.each(FORMS)('%s', (type) => {
 
   test.each(['region outage: e', 'zone outage: a'])('three replicas survive a %s', (fault) => {
     const fields = 'nodes: 9, regions: [e, w, n], zones: [a, b, c]';
-    const faults = `faults: [{ ${fault}, at: 500ms, for: 7s }]`;
+    const faults = `network: { reset on crash: yes }\nfaults: [{ ${fault}, at: 500ms, for: 7s }]`;
     expect(statusOf(store(fields, 'availability: 97%', faults, 'reads: 50%, region: w'))).toBe('held');
   });
 

@@ -50,6 +50,7 @@ const databaseOf = (b: Builder): string =>
       {},
       {},
       { replicas: '1, sync' },
+      { replicas: '1, semi-sync', 'semi sync timeout': '10s' },
       { replicas: '1, sync', strict: 'yes' },
       { replicas: '2, sync', 'failover policy': 'majority' },
     ),

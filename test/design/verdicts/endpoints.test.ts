@@ -56,7 +56,7 @@ describe('recovery', () => {
   });
 
   test('reports the end of the whole load for a rare endpoint', () => {
-    const result = runDesign(shop({ faults: '{ crash: bank, at: 5s }' }));
+    const result = runDesign(shop({ faults: '{ kill: bank, at: 5s }' }));
     const [, time] = /ended, after (\S+)/.exec(verdictOf(result, 'recovery').message);
     expect(5 + parseDuration(time, 'time') / s(1)).toBeCloseTo(result.operations.at(-1).completedAt / s(1), 2);
   });

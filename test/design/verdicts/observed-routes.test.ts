@@ -27,7 +27,9 @@ describe('writes', () => {
     ['calls: [other, { orders: { async: yes } }]', ''],
   ])('are lost in a failover, and only then, with %s', (calls, endpoints) => {
     const [healthy, broken] = ['', DESTROY].map((fault) =>
-      runDesign(design([shop(calls), ORDERS, OTHER], DURABLE, fault, `reads: 0%${endpoints}`)),
+      runDesign(
+        `network: { reset on crash: yes }\n${design([shop(calls), ORDERS, OTHER], DURABLE, fault, `reads: 0%${endpoints}`)}`,
+      ),
     );
     expect(healthy.status).toBe('held');
     expect(statuses(broken)).toEqual({ 'writes (orders)': 'violated', 'writes (other)': 'held' });
@@ -126,7 +128,7 @@ describe('reads', () => {
       ...STORES,
     ];
     const status = (faults) => runDesign(design(parts, FRESH, faults, MIX)).status;
-    expect(['', '{ crash: orders, at: 2s }'].map(status)).toEqual(['held', 'violated']);
+    expect(['', '{ kill: orders, at: 2s }'].map(status)).toEqual(['held', 'violated']);
   });
 
   test.each([
@@ -161,7 +163,7 @@ describe('reads', () => {
     expect(runDesign(design(parts, FRESH, '', MIX)).verdicts).toMatchObject([
       { status: 'held', components: ['orders'] },
     ]);
-    expect(statuses(runDesign(design(parts, FRESH, '{ crash: orders, at: 2s }', MIX))).reads).toBe('violated');
+    expect(statuses(runDesign(design(parts, FRESH, '{ kill: orders, at: 2s }', MIX))).reads).toBe('violated');
   });
 
   test.each([

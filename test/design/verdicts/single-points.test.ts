@@ -86,8 +86,8 @@ describe('weak-points', () => {
   });
 
   test.each([
-    ['optional', '{ optional: yes }'],
-    ['has a fallback', '{ fallback: spare }'],
+    ['optional', '{ optional: yes, timeout: 20ms }'],
+    ['has a fallback', '{ fallback: spare, timeout: 20ms }'],
   ])('clears a callee of workers that is %s @slow', (_, call) => {
     const mailers = ['post: { type: mailer }', ...(call.includes('spare') ? ['spare: { type: mailer }'] : [])];
     const text = design([...queued(`instances: 2, calls: { post: ${call} }`), ...mailers]);
@@ -139,7 +139,7 @@ describe('recovery', () => {
       const users = `rate: 80/s, endpoints: { save: ${share}%, ping: ${100 - share}% }`;
       return recovery(store('shards: 8').with(0, endpoints), '{ crash: rows-3, at: 6s }', { users }).status;
     };
-    expect([statusOf('{}', 3), statusOf('{ optional: yes }', 50)]).toEqual(['undecided', 'held']);
+    expect([statusOf('{}', 3), statusOf('{ optional: yes, timeout: 100ms }', 50)]).toEqual(['undecided', 'held']);
   });
 
   test('holds when the shard returns, although other requests fail at random @slow', () => {
@@ -178,7 +178,7 @@ describe('recovery', () => {
 
   test('measures how long jobs fail after the fault, with or without the history @slow', () => {
     const call = '{ post: { circuit breaker: opens after 2 failures for 6s } }';
-    const options = { faults: '{ crash: post, at: 4s, for: 1s }', checks: 'recovery: within 2s', seconds: 30 };
+    const options = { faults: '{ kill: post, at: 4s, for: 1s }', checks: 'recovery: within 2s', seconds: 30 };
     const text = design([...queued(`calls: ${call}`), 'post: { type: server }'], { ...options, users: 'rate: 100/s' });
     const [kept, dropped] = ['keep', 'auto'].map((history) => run(scenarioFrom(text), { seed: '1', history }));
     expect(verdictOf(kept, 'recovery').status).toBe('violated');

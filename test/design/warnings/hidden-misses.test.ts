@@ -70,7 +70,7 @@ test('failures that outlast their fault are a warning, unless `recovery` allows 
         `api: { type: server, calls: { db: { circuit breaker: opens after 3 failures for ${time} } } }`,
         'db: { type: kv store }',
       ],
-      { faults: '{ crash: db, at: 3s, for: 1s }', checks: `availability: 70%${recovery}`, seconds: 50 },
+      { faults: '{ kill: db, at: 3s, for: 1s }', checks: `availability: 70%${recovery}`, seconds: 50 },
     );
   expect(warningsOf(text('12s'))).toEqual(['hidden-miss availability']);
   expect(warningsOf(text('3s'))).toEqual([]);

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import {
   latencySlo,
-  crash,
+  kill,
   defineScenario,
   exponential,
   fullJitter,
@@ -77,7 +77,7 @@ const shop = (cached) =>
       });
       return {};
     },
-    faults: () => [crash({ node: 'postgres.1', at: '6s', for: '6s' })],
+    faults: () => [kill({ node: 'postgres.1', at: '6s', for: '6s' })],
     checks: () => [linearizable(register()), latencySlo({ within: '250ms', share: 0.9 })],
   });
 

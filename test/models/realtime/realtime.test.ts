@@ -159,7 +159,7 @@ test('a directory locates devices even after their gateway crashes, and forgets 
     }),
   });
   drive(live.world, s(12));
-  crash(live.world, live.world.named('g1'));
+  crash(live.world, live.world.named('g1'), undefined, 'reset');
   drive(live.world, s(80));
   expect(shown).toEqual(['g2 g1 g2 6', 'g2 g2 g2 6', '  null 0']);
 });
@@ -188,7 +188,7 @@ describe("[A9b] Socket.IO's defaults", () => {
     const live = liveWorld({ devices: 400, rate: 0.001 });
     drive(live.world, s(10));
     const before = live.count('g2', 'handshakes');
-    crash(live.world, live.world.named('g1'));
+    crash(live.world, live.world.named('g1'), undefined, 'reset');
     const back = [500, 1_000, 1_510].map((at) => {
       drive(live.world, s(10) + ms(at));
       return live.count('g2', 'handshakes') - before;
