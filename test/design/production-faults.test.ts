@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign } from '../../design/index.ts';
-import { ms, run, s } from '../../sim/index.ts';
+import { kill, minimise, ms, nemesisOf, profileNamed, RandomStream, run, s, schedule } from '../../sim/index.ts';
+import { freezeOutsideCore } from '../../sim/search/strategies/quorum-core.ts';
 import { requestsBetween, scenarioFrom, statuses, successRate } from '../support/run-design.ts';
 import { total } from './textbook/yaml.ts';
 
@@ -254,4 +255,28 @@ test('only Kafka makes a restarted broker wait for its old session', () => {
 test('`effects` on a consumer group with calls names the group', () => {
   const { problems } = parseDesign(sourceOf('consumer-effects-message'), 'design');
   expect(problems).toMatchObject([{ path: 'checks.effects', message: expect.stringContaining('"group" has `calls`') }]);
+});
+
+describe('a search of a design', () => {
+  const scenario = scenarioFrom(`question: Do the requests succeed?
+duration: 15s
+components:
+  users: { type: clients, rate: 40/s, calls: api }
+  api: { type: server, instances: 3 }
+checks: [availability >= 99.9%]`);
+
+  test('leaves crashes permanent, but no kill', () => {
+    const { draw, topology } = nemesisOf(scenario);
+    const faults = Array.from({ length: 60 }, (_, k) =>
+      freezeOutsideCore(draw(profileNamed('crashes'), '1', k), topology, {}, new RandomStream(String(k), 'core'), 0),
+    ).flat();
+    const outcomesOf = (kind) => new Set(faults.flatMap((fault) => (fault.kind === kind ? fault.stays === true : [])));
+    expect([outcomesOf('crash').has(true), outcomesOf('kill')]).toEqual([true, new Set([false])]);
+  });
+
+  test('does not shrink a kill to a signal @slow', () => {
+    const faults = schedule([kill({ node: 'api.1', at: '5s', for: '8s' })]);
+    const { trial } = minimise(scenario, { seed: '1', params: {}, faults }, { property: 'availability', budget: 20 });
+    expect(trial.faults.map(({ kind }) => kind)).toEqual(['kill']);
+  });
 });

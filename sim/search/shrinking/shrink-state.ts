@@ -89,11 +89,18 @@ export class ShrinkState {
 
   /** Tries to replace the fault that has the same id. It can change only to a kind that the scenario allows. */
   acceptInstead(axis: Axis, fault: Fault): boolean {
-    if (fault.kind !== this.fault(fault.id)?.kind && !allowsKinds(this.limits, [fault])) return false;
+    if (fault.kind !== this.fault(fault.id)?.kind && !this.allows(fault)) return false;
     return this.acceptFaults(
       axis,
       this.trial.faults.map((old) => (old.id === fault.id ? fault : old)),
     );
+  }
+
+  /** Only a program handles SIGTERM, and a design cannot state it. */
+  private allows(fault: Fault): boolean {
+    const isProgram = (node: string): boolean =>
+      this.topology.nodes.some(({ id, hasProcess }) => id === node && hasProcess);
+    return allowsKinds(this.limits, [fault]) && (fault.kind !== 'terminate' || isProgram(fault.node));
   }
 
   /** Returns whether a fault of the current trial was aimed at a step, and still starts right after it. */

@@ -18,6 +18,10 @@ import type { RandomStream } from '../../random/stream.ts';
 /** Clients observe the required progress, so they all belong to the core. */
 const CLIENT = 'client';
 
+/** An actor's `kill` is generated in the place of a `crash`, which its `mustHeal` may name. So only the crash can stay. */
+const killsActor = (fault: Fault, nodes: readonly NemesisNode[]): boolean =>
+  fault.kind === 'kill' && nodes.some(({ id, hasStreams }) => id === fault.node && hasStreams === true);
+
 /**
  * Makes faults permanent on one random minority that the schedule affects. `unchanged` is the share of schedules
  * that are left as they are.
@@ -31,7 +35,7 @@ export function freezeOutsideCore(
 ): FaultSchedule {
   if (random.chance(unchanged)) return planned;
   const coverIfLasting = (fault: Fault): readonly string[] | undefined =>
-    mustHeal.includes(fault.kind) ? undefined : coverOf(fault, nodes);
+    mustHeal.includes(fault.kind) || killsActor(fault, nodes) ? undefined : coverOf(fault, nodes);
   const most = maxConcurrentDown === 'minority' ? Infinity : maxConcurrentDown;
   const minorities = planned.flatMap((fault) => {
     const hit = coverIfLasting(fault);
