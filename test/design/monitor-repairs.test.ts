@@ -59,6 +59,17 @@ test.each<[string, string[], string[]]>([
       server('d'),
       server('e'),
     ],
+    ['a', 'd', 'e'],
+  ],
+  [
+    'backends that outlier detection ejects for the errors of their dependencies',
+    [
+      'a: { type: load balancer, outlier detection: { max ejected: 50% }, calls: [b, c] }',
+      server('b', 'calls: [d, e]'),
+      server('c', 'calls: e'),
+      server('d'),
+      server('e'),
+    ],
     ['a', 'e'],
   ],
   ['instances without a load balancer', [server('a', 'calls: b'), server('b', 'instances: 2')], ['a', 'b']],

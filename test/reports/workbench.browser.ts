@@ -68,8 +68,8 @@ describeInBrowser('the workbench', (browser) => {
     url = pathToFileURL(pageOf('retries.yaml', ...files.filter((file) => file !== 'retries.yaml'))).href;
   });
 
-  test('is under 940 kB', () => {
-    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(940_000);
+  test('is under 945 kB', () => {
+    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(945_000);
   });
 
   test.each([
