@@ -168,10 +168,13 @@ export function replicationOptions(component: Component, site: Site, serviceTime
   const lease = roundTripOf(component, site) + ms(120);
   const electionTimeout = Math.max(lease + ms(60), valueOf(component, FAILOVER));
   const failover = valueOf(component, FAILOVER_POLICY) === 'majority' ? 'quorum' : 'naive';
-  // A design describes a group that is running when the clients start. An election takes three round trips.
-  const electedAt = (hasOperator(component) ? lease + ms(60) : electionTimeout) + 3 * roundTripOf(component, site);
+  // A design describes a group that is running when the clients start, and before its operator misses a primary.
+  const startsAt = (hasOperator(component) ? Math.max(lease, DEFAULT_LEASE) + ms(60) : electionTimeout) + ms(100);
+  const startsLate =
+    startsAt + 3 * roundTripOf(component, site) >= WARM_UP ||
+    (hasOperator(component) && startsAt >= valueOf(component, FAILOVER));
   return {
-    ...(electedAt + ms(100) >= WARM_UP && !isUpTo07(component) && { startsAtOnce: true }),
+    ...(startsLate && !isUpTo07(component) && { startsAtOnce: true }),
     ...semiSyncOptions(component),
     nodes: refsOf<ReplicaProtocol>(site, component.name),
     replication: mode,

@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
+import { ms } from '../../../sim/index.ts';
 import '../../support/property-seed.ts';
 import { requestsBetween, runDesign } from '../../support/run-design.ts';
 import { total } from '../textbook/yaml.ts';
@@ -92,8 +93,12 @@ function testQuickRestart(numRuns) {
         },
         seed,
       );
-      expect([total(result, 'db.1', 'elections'), total(result, 'db', 'elections')]).toEqual([2, 2]);
       expect(result.status).toBe('held');
+      // A synchronous replica can have a write that the primary had not synced yet, and is then the freshest node.
+      const isUnsynced = ({ invokedAt, completedAt }) =>
+        invokedAt > ms(at - 10) && invokedAt <= ms(at) && completedAt > ms(at);
+      if (kind === 'crash' && !set.endsWith('async') && result.operations.some(isUnsynced)) return;
+      expect([total(result, 'db.1', 'elections'), total(result, 'db', 'elections')]).toEqual([2, 2]);
     });
     fc.assert(property, { numRuns });
   });

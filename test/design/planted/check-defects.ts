@@ -70,7 +70,7 @@ const committedWrites: Planner = (b) => {
 const reads: Planner = (b) => {
   const type = b.pick('kv store', 'sql database', 'projection');
   const writtenAt = type === 'projection' ? b.add('event store') : 'target';
-  b.add(type, type === 'projection' ? { source: writtenAt } : {}, 'target');
+  b.add(type, type === 'projection' ? { source: writtenAt, lag: 0 } : {}, 'target');
   const split = (writer: string, reader: string) =>
     b.add('server', { calls: { [writer]: { for: 'writes' }, [reader]: { for: 'reads' } } });
   const seen = { copies: [], returnsValues: true, isAwaited: true };
