@@ -9,7 +9,7 @@ import { total } from './textbook/yaml.ts';
 
 const sourceOf = (name) => readFileSync(`test/fixtures/designs/production/${name}.yaml`, 'utf8');
 
-/** `edits` are pairs of a text in the file and its replacement. */
+/** Each of `edits` is a string in the file and its replacement. */
 function simulate(name, { edits = [], ...options } = {}) {
   const text = edits.reduce((source, [from, to]) => {
     expect(source).toContain(from);
