@@ -70,9 +70,9 @@ async function clusterIn(folder) {
 
 realTest('the preset has the defaults of etcd', NEEDS, () => {
   const help = spawnSync('etcd', ['--help'], { encoding: 'utf8' }).output.join('');
-  const [{ values, defaults }] = RAFT_STORE.presets;
-  for (const { field, setting } of values)
-    expect(defaults[field.key]).toBe(ms(Number(new RegExp(`${setting} '(\\d+)'`).exec(help)[1])));
+  const [{ values }] = RAFT_STORE.presets;
+  for (const { field, text, setting } of values)
+    expect(field.type.parse(text)).toBe(ms(Number(new RegExp(`${setting} '(\\d+)'`).exec(help)[1])));
 });
 
 realTest('a killed leader is replaced as fast as in etcd, which keeps writes and needs a majority', NEEDS, async () => {
