@@ -2,6 +2,7 @@
 import { withPlot, type Plot, type Sample } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { valueAt } from '../../sim/base/collections.ts';
+import { plural } from '../../sim/base/text.ts';
 import { instantText, type Check, type Micros, type NodeRef } from '../../sim/index.ts';
 import { logReplicaOf, type ReplicationKind } from '../observation/replica-readers.ts';
 import { notEvaluated } from './component-verdicts.ts';
@@ -74,7 +75,7 @@ export const onePrimary = ({ name, groups, store }: OnePrimaryOptions): Check =>
           : {
               check: name,
               kind: 'always',
-              ...withPlot(violation ?? held(`one at a time, of ${primaries.size} in all`), view, plot),
+              ...withPlot(violation ?? held(`one primary at a time, in ${plural(primaries.size, 'term')}`), view, plot),
             },
     };
   },

@@ -118,6 +118,10 @@ export const REPLICATION: readonly Field[] = [
 /** The one-way latency that few messages exceed with the engine's default links between regions. */
 const REGION_LATENCY = ms(60);
 const DEFAULT_LEASE = ms(240);
+/** The time by which an election timeout outlasts a lease. */
+const LEASE_MARGIN = ms(60);
+/** The time allowed for the disk writes and heartbeats of a first election, apart from its round trips. */
+const FIRST_ELECTION = ms(100);
 
 /** Returns whether the nodes of a component form one service with several addresses. */
 export const isReplicaGroup = (component: Component): boolean =>
@@ -166,10 +170,11 @@ export function replicationOptions(component: Component, site: Site, serviceTime
   const { mode } = valueOf(component, REPLICAS) as ReplicaSet;
   // A lease must outlast a round trip and two heartbeats.
   const lease = roundTripOf(component, site) + ms(120);
-  const electionTimeout = Math.max(lease + ms(60), valueOf(component, FAILOVER));
+  const electionTimeout = Math.max(lease + LEASE_MARGIN, valueOf(component, FAILOVER));
   const failover = valueOf(component, FAILOVER_POLICY) === 'majority' ? 'quorum' : 'naive';
   // A design describes a group that is running when the clients start, and before its operator misses a primary.
-  const startsAt = (hasOperator(component) ? Math.max(lease, DEFAULT_LEASE) + ms(60) : electionTimeout) + ms(100);
+  const startsAt =
+    (hasOperator(component) ? Math.max(lease, DEFAULT_LEASE) + LEASE_MARGIN : electionTimeout) + FIRST_ELECTION;
   const startsLate =
     startsAt + 3 * roundTripOf(component, site) >= WARM_UP ||
     (hasOperator(component) && startsAt >= valueOf(component, FAILOVER));
@@ -180,10 +185,10 @@ export function replicationOptions(component: Component, site: Site, serviceTime
     replication: mode,
     onReplicaLoss: mode !== 'async' && valueOf(component, STRICT) ? 'read-only' : 'continue',
     ...(mode === 'async' ? { lag: valueOf(component, REPLICATION_LAG) } : {}),
-    ...(lease > DEFAULT_LEASE ? { lease, electionTimeout: lease + ms(60) } : {}),
+    ...(lease > DEFAULT_LEASE ? { lease, electionTimeout: lease + LEASE_MARGIN } : {}),
     ...(hasOperator(component)
       ? {}
-      : ({ failover, onReplicaLoss: 'wait', electionTimeout, lease: electionTimeout - ms(60) } as const)),
+      : ({ failover, onReplicaLoss: 'wait', electionTimeout, lease: electionTimeout - LEASE_MARGIN } as const)),
     ...readOptions(component, site, serviceTime),
   } as const;
 }

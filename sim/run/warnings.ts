@@ -29,6 +29,15 @@ const unknownTransport = (name: string): Warning =>
     `links.transport '${name}' is unknown, so these links carry datagrams: use 'stream' for TCP or 'datagram' for UDP`,
   );
 
+function linkWarnings({ unknownTransports, hasResets, hasStreams }: World['topology']): Warning[] {
+  const warnings = [...unknownTransports].map(unknownTransport);
+  if (hasResets && !hasStreams) {
+    const message = "links.resetOnCrash has no effect, because datagrams have no connection: set transport to 'stream'";
+    warnings.push(warning('ineffective-setting', 'links.resetOnCrash', message));
+  }
+  return warnings;
+}
+
 /** Returns the warnings about the scenario itself. */
 export const scenarioWarnings = (
   scenario: Pick<Scenario, 'warnings' | 'diagnostics'>,
@@ -44,7 +53,7 @@ interface Evaluated {
 }
 
 export function warningsOf(world: World, { recovery, declared, verdicts, planned }: Evaluated, end: Micros): Warning[] {
-  const warnings: Warning[] = [...world.topology.unknownTransports].map(unknownTransport);
+  const warnings = linkWarnings(world.topology);
   const { count, first } = world.unhandled;
   if (count > 0)
     warnings.push(

@@ -169,6 +169,8 @@ export class Topology {
   readonly unknownTransports = new Set<string>();
   /** Whether any link is a stream. */
   hasStreams = false;
+  /** Whether any link has `resetOnCrash`. */
+  hasResets = false;
   private readonly behaviour: Behaviour;
   private options: NetworkOptions = {};
   /** The `regions` of each call of `set`. */
@@ -205,7 +207,8 @@ export class Topology {
       ...(options.pairs ?? []),
     ]) {
       if (part === undefined) continue;
-      const { transport } = lawOf(part);
+      const { transport, resetOnCrash } = lawOf(part);
+      this.hasResets ||= resetOnCrash;
       this.hasStreams ||= transport === 'stream';
       if (transport !== 'datagram' && transport !== 'stream') this.unknownTransports.add(String(transport));
     }

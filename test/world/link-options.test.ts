@@ -19,6 +19,17 @@ test.each([
 });
 
 test.each([
+  [{ resetOnCrash: true }, ['links.resetOnCrash']],
+  [{ resetOnCrash: true, transport: 'stream' }, []],
+  [{ resetOnCrash: true, betweenZones: { transport: 'stream' } }, []],
+  [{ resetOnCrash: false }, []],
+])('the options %j have the ineffective settings %j', (options, expected) => {
+  const { diagnostics } = run(scenarioOf({ a: idle(), b: idle() }, { prepare: (world) => world.links(options) }));
+  const ineffective = diagnostics.filter(({ code }) => code === 'ineffective-setting');
+  expect(ineffective.map(({ subject }) => subject)).toEqual(expected);
+});
+
+test.each([
   [false, { loss: 0.3, duplicate: 0.2, reorder: 0.4 }],
   [true, { loss: 0.1, duplicate: 0.2, reorder: 0 }],
 ])('with legacyDesigns %p, two calls for the same regions give %j', (legacyDesigns, expected) => {
