@@ -12,6 +12,7 @@ import {
   CHECKS,
   COMPONENTS,
   DURATION,
+  QUESTION,
   EXPECT,
   FAULTS,
   NETWORK,
@@ -46,7 +47,7 @@ export function parseDesign(source: string, name: string, takesParams = false): 
   const { root, errors } = parseTree(cleanPasted(source), reader.counter);
   for (const { pos, message } of errors) reader.reportRange(pos, '', message);
   if (reader.problems.length === 0 && !isMap(root)) {
-    reader.reportRange([0, 1], '', 'expected a map with the keys `question` and `components`');
+    reader.reportRange([0, 1], '', 'expected a map with the key `components`');
   }
   const isReadable = isMap(root) && reader.problems.length === 0;
   const design = withTargetedActions(readDesign(reader, name, isReadable ? root : undefined));
@@ -85,10 +86,10 @@ function readDesign(reader: Reader, name: string, root: Node | undefined): Desig
   const network = section(NETWORK);
   const recorded = section(RECORDED);
   const values = top?.values ?? {};
-  const { question = '', seed } = values as { question?: string; seed?: string };
+  const { seed } = values as { seed?: string };
   return {
     name,
-    question: question.replaceAll(/\s+/g, ' '),
+    question: valueOf({ values }, QUESTION).replaceAll(/\s+/g, ' '),
     run: valueOf({ values }, DURATION),
     ...(seed === undefined ? {} : { seed }),
     components,

@@ -65,8 +65,8 @@ const wayBack = ({ release }: Released): Check => ({
         const until = noticedAt + WITHIN;
         const late = view.operations.filter(({ error = '', invokedAt }) => BAD.includes(error) && invokedAt > until);
         const [first] = late;
-        if (first === undefined) return { ...common, status: 'held', message: `detected at ${instantText(noticedAt)}` };
         const message = `detected at ${instantText(noticedAt)}, and ${late.length} requests failed more than 1 s later`;
+        if (first === undefined) return { ...common, status: 'held', message };
         return { ...common, ...violated(message, { at: until, operations: [first.id], nodes: [release.id] }) };
       },
     };

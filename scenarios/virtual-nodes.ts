@@ -1,5 +1,5 @@
 /** Keys are placed on eight cache servers by consistent hashing, with one or many points per server on the ring. */
-import { always, holds, choice, ms, s, violates, type Check } from '../sim/index.ts';
+import { always, holds, choice, ms, s, violates, type Check, type RunView } from '../sim/index.ts';
 import { hashRing, jump, maglev, rendezvous } from '../models/index.ts';
 import type { CacheServerState, KeyOrder, Placement } from '../models/index.ts';
 import { lostCache, shardedTier, shardedTierNemesis, type ShardedTier } from './worlds/sharded-tier.ts';
@@ -10,22 +10,38 @@ import { defineVariants, linkFixes } from './worlds/variants.ts';
 const MOST_KEYS = 125;
 const BALANCED = 'no server holds more than twice its share of the keys';
 
-const isBalanced = ({ caches, placement }: ShardedTier): Check =>
-  always(
+function isBalanced({ caches, placement }: ShardedTier): Check {
+  const keysOn = (view: RunView, id: string): number =>
+    view.state<CacheServerState<KeyOrder>>(id)?.table.entries.size ?? 0;
+  const division = (): string => {
+    const owners = Array.from({ length: 500 }, (_, i) => placement.owner(`k${i + 1}`));
+    const shares = caches.map((cache) => owners.filter((owner) => owner === cache.id).length);
+    return `the 500 keys, which the ${placement.name} divides into ${shares.join(', ')}`;
+  };
+  const check = always(
     BALANCED,
     (view) => {
-      for (const { id } of caches) {
-        const keys = view.state<CacheServerState<KeyOrder>>(id)?.table.entries.size ?? 0;
-        if (keys <= MOST_KEYS) continue;
-        const owners = Array.from({ length: 500 }, (_, i) => placement.owner(`k${i + 1}`));
-        const shares = caches.map((cache) => owners.filter((owner) => owner === cache.id).length);
-        const sentence = `${id} holds ${keys} of the 500 keys, which the ${placement.name} divides into ${shares.join(', ')}`;
-        return { sentence, nodes: [id] };
-      }
-      return true;
+      const full = caches.find(({ id }) => keysOn(view, id) > MOST_KEYS)?.id;
+      return full === undefined || { sentence: `${full} holds ${keysOn(view, full)} of ${division()}`, nodes: [full] };
     },
     { roles: ['cache'] },
   );
+  return {
+    ...check,
+    begin(view) {
+      const run = check.begin(view);
+      return {
+        ...run,
+        finish() {
+          const verdict = run.finish();
+          const most = Math.max(...caches.map(({ id }) => keysOn(view, id)));
+          const message = `the fullest server ends with ${most} of ${division()}`;
+          return verdict.status === 'held' ? { ...verdict, message } : verdict;
+        },
+      };
+    },
+  };
+}
 
 const design = defineVariants({
   tags: [

@@ -33,3 +33,4 @@ export type { SideCall } from './world/call-observer.ts';
 export type { ClientPlan, KeptOperation } from './world/kept-operations.ts';
 export { World } from './world/world.ts';
 export { transactionSteps } from './history/operation.ts';
+export type { Change, ChangeResult, Price, Remedies, Remedy, RequestOutcome } from './experiment/remedies.ts';

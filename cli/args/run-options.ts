@@ -49,6 +49,10 @@ export const runOptions = <T>(command: Argv<T>) =>
     .option('param', PARAM)
     .option('faults', { ...FAULTS, describe: `${FAULTS.describe}. A repro also sets the seed and the load` })
     .option('strict', STRICT)
+    .option(
+      'remedies',
+      flag('If a YAML design fails, try changes of single fields, and print those under which its checks hold'),
+    )
     .option('timeout', timeoutOption('10m'))
     .option('jobs', jobsOption('Number of worker threads. Results do not depend on it'))
     .option('watch', {

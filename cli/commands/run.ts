@@ -11,7 +11,7 @@ import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
 import { plannedReports } from '../html/related-reports.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
-import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
+import { isDesign, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { projectAt, type Project } from '../project/project.ts';
 import { readFaultsOrRepro } from '../run/kept-repro.ts';
@@ -20,6 +20,7 @@ import {
   folderOf,
   reportAll,
   reportEntry,
+  reportRemedies,
   type Reporter,
   type ReporterArguments,
 } from '../run/reporters.ts';
@@ -44,6 +45,7 @@ export interface RunArguments extends ReporterArguments {
   readonly jobs?: number | undefined;
   readonly timeout: string;
   readonly strict?: boolean;
+  readonly remedies?: boolean;
   readonly watch: boolean;
   readonly bundled: boolean;
 }
@@ -129,15 +131,14 @@ function projectToRun({ terminal, configuration }: Call): Project | undefined {
 /** `invalid` has an entry for each file that could not be loaded. */
 async function runLoaded(
   loaded: readonly LoadedScenario[],
-  { args, reporters, jobs, plan }: Settings,
+  settings: Settings,
   { terminal, of }: { readonly terminal: Terminal; readonly of?: string | undefined },
   invalid: readonly BrokenEntry[] = [],
 ): Promise<ExitCode> {
-  const count = `${loaded.length} ${loaded.length === 1 ? 'scenario' : 'scenarios'}`;
-  const seed = `seed ${seedText(plan.seed, loaded)}`;
-  terminal.err(of === undefined ? `${seed} · ${count}` : `${of}: ${count} · ${seed}`);
-  for (const { compose } of loaded)
-    if (compose !== undefined) terminal.err((await import('../compose/read-plan.ts')).planText(compose));
+  const { args, reporters, jobs, plan } = settings;
+  if (args.remedies === true && (loaded.length !== 1 || !loaded.every(isDesign)))
+    throw new Exit(ExitCode.usage, '--remedies needs one YAML design, as in: orrery run shop.yaml --remedies');
+  await printHeading(loaded, plan.seed, of, terminal);
   const { pages } = plan;
   const total = loaded.length + invalid.length;
   const lone = total === 1 && reporters.every(({ name, path }) => name === 'list' && path === undefined);
@@ -150,7 +151,7 @@ async function runLoaded(
   const progress = runProgress(loaded, terminal);
   const entries: ReportEntry[] = [];
   const files = new RunFiles();
-  const runPlan = { ...plan, lone, summary, planned, policies };
+  const runPlan = { ...plan, lone, summary, planned, policies, isSingle: total === 1 };
   let ending: Promise<never> | undefined;
   const interrupt = (partial: readonly string[]): Promise<never> => {
     progress.clear();
@@ -177,6 +178,8 @@ async function runLoaded(
   }
   progress.clear();
   for (const { error } of invalid) terminal.err(`orrery: ${sanitise(error)}`);
+  if (args.remedies === true)
+    entries[0] = await withRemedies(loaded[0] as LoadedScenario, entries[0] as ReportEntry, settings, terminal);
   const all = [...entries, ...invalid];
   const labelled = entries.map((entry, i) => ({ ...entry, ...labelsOf(loaded[i] as LoadedScenario) }));
   if (pages !== undefined)
@@ -187,9 +190,43 @@ async function runLoaded(
     return ExitCode.usage;
   }
   if (pages !== undefined) terminal.err(`HTML reports: ${join(pages, 'index.html')}`);
+  if (args.remedies !== true && total === 1 && loaded.every(isDesign) && entries.some(isViolated))
+    terminal.err('To try changes of single fields under which the checks hold, add --remedies');
   if (plan.faults === undefined)
     for (const [i, entry] of entries.entries()) await printNextStep(loaded[i] as LoadedScenario, entry, terminal);
   return exitCodeFor(...all.map((entry) => runOutline(entry).status));
+}
+
+async function printHeading(
+  loaded: readonly LoadedScenario[],
+  given: string | undefined,
+  of: string | undefined,
+  { err }: Terminal,
+): Promise<void> {
+  const count = `${loaded.length} ${loaded.length === 1 ? 'scenario' : 'scenarios'}`;
+  const seed = `seed ${seedText(given, loaded)}`;
+  err(of === undefined ? `${seed} · ${count}` : `${of}: ${count} · ${seed}`);
+  for (const { compose } of loaded)
+    if (compose !== undefined) err((await import('../compose/read-plan.ts')).planText(compose));
+}
+
+const isViolated = (entry: ReportEntry): boolean => !isBroken(entry) && entry.result.status === 'violated';
+
+async function withRemedies(
+  one: LoadedScenario,
+  entry: ReportEntry,
+  { plan, jobs, reporters }: Settings,
+  terminal: Terminal,
+): Promise<ReportEntry> {
+  if (isBroken(entry)) return entry;
+  if (entry.result.status === 'held') {
+    terminal.err('--remedies tried no change, because no check failed');
+    return entry;
+  }
+  const { remediesFor } = await import('../run/remedies.ts');
+  const remedies = await remediesFor(one, entry.result, plan, jobs, terminal);
+  reportRemedies(remedies, reporters, terminal);
+  return { ...entry, remedies };
 }
 
 async function printNextStep(one: LoadedScenario, entry: ReportEntry, { err }: Terminal): Promise<void> {

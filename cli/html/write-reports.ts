@@ -227,6 +227,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     replayCommand,
     compress,
     index,
+    contrast: entry.contrast,
     related: relatedReports(one, result.seed, folder, place.planned),
     repro,
     ...known,

@@ -40,5 +40,8 @@ export function changedParams(
 
 export const replayCommandFor = (file: string): string => ['orrery', 'replay', file].map(quoted).join(' ');
 
+export const remediesCommandFor = (one: LoadedScenario, file: string): string =>
+  ['orrery', 'run', nameOnCommandLine(one), '--faults', file, '--remedies'].map(quoted).join(' ');
+
 export const retestCommandFor = (one: LoadedScenario, file: string): string =>
   ['orrery', 'search', nameOnCommandLine(one), '--from', file].map(quoted).join(' ');

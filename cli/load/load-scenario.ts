@@ -58,6 +58,10 @@ export interface LoadedScenario {
   readonly compose?: ScenarioPlan;
 }
 
+/** Returns whether a scenario is a YAML design. */
+export const isDesign = ({ file, compose }: LoadedScenario): boolean =>
+  file !== undefined && compose === undefined && isYamlFile(file);
+
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 
 /** Parses `path` or `path#name`. Returns undefined if the argument is a scenario name. */

@@ -15,6 +15,8 @@ import { githubReport } from '../../reports/formats/github.ts';
 import { jsonReportParts } from '../../reports/formats/json.ts';
 import { junitReport } from '../../reports/formats/junit.ts';
 import { entryText, summaryText, textReport, type Paint } from '../../reports/formats/text.ts';
+import { remedyLines } from '../../reports/summary/remedy-text.ts';
+import type { Remedies } from '../../sim/internal.ts';
 import { REPORTERS } from '../args/run-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -96,6 +98,15 @@ export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], 
     lines.push(`the scenario is not deterministic: ${entry.divergence}`);
   if (entry.reportError !== undefined) lines.push(`the HTML report was not written: ${entry.reportError}`);
   for (const line of lines) terminal.err(printable(`warning: ${runs === 1 ? '' : `${result.scenario}: `}${line}`));
+}
+
+/** Prints the result of `--remedies` where the lines of the runs go. JSON has it in the entry. */
+export function reportRemedies(remedies: Remedies, reporters: readonly Reporter[], terminal: Terminal): void {
+  const isListed = reporters.some(({ name, path }) => name === 'list' && path === undefined);
+  if (isListed && !documentOnStdout(reporters))
+    terminal.out(`${remedyLines(remedies, paintFor(terminal.colour), terminal.width).join('\n')}\n`);
+  else if (!reporters.some(({ name, path }) => name === 'json' && path === undefined))
+    terminal.err(remedyLines(remedies, paintFor(terminal.errColour), terminal.errWidth).join('\n'));
 }
 
 /** Writes the final summary and the reports that cover all runs. */

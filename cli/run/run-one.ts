@@ -8,6 +8,8 @@ import { join } from 'node:path';
 // The global would load this module after V8's flags have changed, and so without its precompiled code.
 import { performance } from 'node:perf_hooks';
 import { replay, replayOptionsOf, reproOf, run, type Fault, type Repro, type RunOptions } from '../../sim/index.ts';
+import type { Scenario } from '../../sim/index.ts';
+import { contrastOf } from '../../reports/model/contrast.ts';
 import { replayOutcome } from '../../sim/run/replay.ts';
 import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
 import type { ReportEntry, RunEntry } from '../../reports/index.ts';
@@ -24,7 +26,7 @@ import { commandFor, replayCommandFor } from '../load/command-text.ts';
 import { messageOf } from '../host/error-location.ts';
 import type { writeAtomically } from '../host/files.ts';
 import { ExitCode, statusFor } from '../host/exit-codes.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import { nameOfRun } from '../html/file-names.ts';
 import type { PlannedReports } from '../html/related-reports.ts';
 import { needsCallLog, unrecorded } from '../../explain/reruns/repeat-run.ts';
@@ -60,13 +62,15 @@ export interface RunPlan extends ReportPlan {
   readonly needsHistory: boolean;
   /** Whether a reporter shows the summary of each run. */
   readonly summary: boolean;
+  /** Whether the command has one scenario. A passing one is then compared with the scenario that it fixes. */
+  readonly isSingle?: boolean;
   /** The treatment of warnings, by the name of the scenario. */
   readonly policies?: ReadonlyMap<string, WarningPolicy>;
 }
 
 export type Write = typeof writeAtomically;
 
-function runOne(one: LoadedScenario, plan: RunPlan, write: Write, report: ReportAttempt): RunEntry {
+function runOne(one: LoadedScenario, plan: RunPlan, write: Write, report: ReportAttempt, twin?: Scenario): RunEntry {
   const { params, faults, kind, out, pages } = plan;
   const seed = seedOf(one, plan);
   const repro = plan.kept?.repro;
@@ -110,14 +114,25 @@ function runOne(one: LoadedScenario, plan: RunPlan, write: Write, report: Report
   const summary = plan.summary ? { summary: summariseRun(counted) } : {};
   const warnings = runWarnings({ ...counted, routeWarnings: result.routeWarnings ?? [] });
   const review = reviewWarnings(codedWarnings(warnings), plan.policies?.get(result.scenario));
+  const contrast = twin && result.status === 'held' && contrastOf(result, run(twin, { seed: plan.seed ?? twin.seed }));
   const entry: RunEntry = {
     result: undecidedIfStale(review.warnings.length > 0 || review.accepted ? { ...result, review } : result, repro),
     replayCommand,
     ...summary,
+    ...(contrast && { contrast }),
     ...inDocker(one, result),
     warnings,
   };
   return report.finish(entry, { name, planned: plan.planned, recorded: paged }, hasSteps);
+}
+
+/** Returns the bundled scenario that a bundled one fixes, if a reporter shows their comparison and both run as written. */
+async function brokenTwinOf({ scenario, file }: LoadedScenario, plan: RunPlan): Promise<Scenario | undefined> {
+  const [name] = scenario.fixes ?? [];
+  const isAsWritten = plan.faults === undefined && Object.keys(plan.params).length === 0;
+  const isShown = plan.isSingle === true && (plan.summary || plan.pages !== undefined);
+  if (name === undefined || file !== undefined || !isAsWritten || !isShown) return undefined;
+  return (await resolveScenarios([name]))[0]?.scenario;
 }
 
 const runsPrograms = ({ bundle = '' }: LoadedScenario): boolean => hasPrograms(bundle);
@@ -142,8 +157,9 @@ const commandOf = (one: LoadedScenario, plan: RunPlan): string =>
 export async function runForEntry(loaded: LoadedScenario, plan: RunPlan, context: JobContext): Promise<ReportEntry> {
   const one = sharingBaseline(loaded);
   const report = await ReportAttempt.begin(one, plan, context);
+  const twin = await brokenTwinOf(one, plan);
   const began = performance.now();
-  const entry = await simulate(() => runOne(one, plan, context.write, report)).catch((error: unknown) =>
+  const entry = await simulate(() => runOne(one, plan, context.write, report, twin)).catch((error: unknown) =>
     brokenEntry(one, plan, error),
   );
   return { ...(plan.isBrief ? abridged(entry) : entry), elapsedMs: performance.now() - began };

@@ -26,6 +26,7 @@ const JOBS = {
   compare: lazy(async () => (await import('../experiment/jobs.ts')).runComparison),
   baseline: lazy(async () => (await import('../experiment/jobs.ts')).runBaseline),
   fault: lazy(async () => (await import('../experiment/jobs.ts')).injectFault),
+  remedy: lazy(async () => (await import('./remedy-trial.ts')).measureTrial),
   journey: lazy(async () => (await import('../experiment/journey-step.ts')).measureStep),
   predict: lazy(async () => (await import('../learn/run-prediction.ts')).runPrediction),
 };

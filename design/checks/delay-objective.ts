@@ -18,6 +18,7 @@ import {
   windowText,
   type WindowOption,
 } from '../../sim/check/core/slo-windows.ts';
+import { SloBreach } from '../../sim/check/core/slo-breach.ts';
 import { SloCourse } from '../../sim/check/core/slo-course.ts';
 
 /** The options that every SLO on a waiting time has. */
@@ -65,8 +66,8 @@ export class Delays {
   late = 0;
   longest: Micros = 0;
   pending = 0;
-  /** The time at which the first late item passed the limit. */
-  firstLateAt: Micros = Infinity;
+  /** A late item is represented by the time at which it passed the limit. */
+  readonly breach: SloBreach<Micros>;
   readonly windows: SloWindows | undefined;
   /** Why the run cannot be evaluated. */
   readonly problem: string | undefined;
@@ -81,6 +82,7 @@ export class Delays {
     this.view = view;
     this.course = steadyState && new SloCourse(end);
     this.windows = window === undefined ? undefined : new SloWindows(window);
+    this.breach = new SloBreach(end);
     this.problem = windowProblem(window, end);
     this.within = within;
   }
@@ -93,9 +95,8 @@ export class Delays {
     const isLate = to - from > this.within || isLost;
     this.windows?.add(from, isLate);
     this.course?.add(from, to, isLate);
-    if (!isLate) return;
-    this.late++;
-    this.firstLateAt = Math.min(this.firstLateAt, to, from + this.within);
+    this.breach.add(from, isLate ? Math.min(to, from + this.within) : undefined);
+    if (isLate) this.late++;
   }
 
   /** Records deliveries that end no wait, but keep the consumers busy. */
@@ -141,7 +142,7 @@ export class DelayObjective {
   }
 
   private evaluate(delays: Delays): Verdict {
-    const { longest, pending, firstLateAt, problem } = delays;
+    const { longest, pending, problem } = delays;
     const { window } = this;
     const { total: count = delays.count, bad: late = delays.late, from = 0, text = '' } = delays.windows?.worst() ?? {};
     const { items, place, done, nothing, nodes } = this.words;
@@ -174,6 +175,7 @@ export class DelayObjective {
       };
       return (evidence && view.steadyState?.judge(held, evidence)) ?? held;
     }
+    const firstLateAt = Math.min(...delays.breach.firstMisses(window === undefined ? 1 - this.share : 0));
     const witness = { sentence: message, at: Math.max(from, firstLateAt), operations: [], nodes };
     return { ...base, status: 'violated', message, measured, witness };
   }

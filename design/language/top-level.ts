@@ -15,10 +15,15 @@ import {
   yesOrNo,
 } from '../core/value-types.ts';
 
-const QUESTION = field('question', anyText, 'The question that the run answers. Reports show it as their heading.', {
-  isRequired: true,
-  synonyms: ['description'],
-});
+export const QUESTION = field<string>(
+  'question',
+  anyText,
+  'The question that the run answers. Reports show it as their heading.',
+  {
+    default: 'Do the checks hold?',
+    synonyms: ['description'],
+  },
+);
 export const DURATION = field('duration', period, 'The length of the run in simulated time.', {
   default: '30s',
   key: 'run',

@@ -4,7 +4,7 @@
  * to four at a time. Instances without metrics damp a change in either direction.
  */
 import { checkOptions, ConfigError, numberWithin, parseDuration, parsePeriod, wholeNumber } from '../../sim/index.ts';
-import type { Duration, Micros, OptionFields } from '../../sim/index.ts';
+import type { Context, Duration, Micros, OptionFields } from '../../sim/index.ts';
 import { desiredReplicas, isWithinTolerance } from './desired-replicas.ts';
 
 export interface AutoscaleOptions {
@@ -131,6 +131,17 @@ export class HorizontalAutoscaler {
     this.replaceDown = options.replaceDown === true;
     this.every = parsePeriod(options.every ?? '15s', `${where}.every`);
     this.stabilise = parseDuration(options.stabilise ?? '5m', `${where}.stabilise`);
+  }
+
+  /** Records the targets, and the load of one instance if there has been an evaluation. The summary explains an idle autoscaler with them. */
+  report(ctx: Pick<Context, 'gauge'>, current = 0, load?: ServiceLoad): void {
+    const instances = Math.max(1, load?.measured ?? current);
+    ctx.gauge('autoscale.max', this.max);
+    if (this.cpu !== undefined) ctx.gauge('autoscale.cpuTarget', this.cpu);
+    if (this.concurrency !== undefined) ctx.gauge('autoscale.loadTarget', this.concurrency);
+    if (load === undefined) return;
+    ctx.gauge('autoscale.cpu', load.cpu / instances);
+    ctx.gauge('autoscale.load', load.inFlight / instances);
   }
 
   /** Returns the next number of instances, and adds the recommendation to `recent`. `floor` raises both bounds. */

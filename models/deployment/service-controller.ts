@@ -343,6 +343,7 @@ class Controller {
   }
 
   *autoscale(autoscaler: HorizontalAutoscaler, ctx: ControllerContext): Flow {
+    autoscaler.report(ctx);
     // The first reading is a baseline, because the controller may have restarted.
     yield* this.cpuUsed(ctx);
     for (let since = ctx.clock.monotonic; ; since = ctx.clock.monotonic) {
@@ -351,15 +352,19 @@ class Controller {
       const now = ctx.clock.monotonic;
       const { instances, floor } = ctx.state.goal;
       if (now <= since || ctx.state.polls === 0 || isCutOff(ctx.state)) continue;
-      const next = ctx.update((state) => {
+      const load = ctx.update((state) => {
         const active = state.servers.filter(isActive);
         const down = active.filter(({ responds }) => !responds).length;
         const measured = active.filter(({ responds, hasStarted }) => responds && hasStarted).length;
         const counts = { measured, down, starting: active.length - measured - down };
-        const load = { cpu: (used * s(1)) / (now - since), inFlight: state.inFlight / state.polls, ...counts };
+        const inFlight = state.inFlight / state.polls;
         state.polls = state.inFlight = 0;
-        return (state.goal.instances = autoscaler.decide(instances, load, floor, state.recommendations, now));
+        return { cpu: (used * s(1)) / (now - since), inFlight, ...counts };
       });
+      autoscaler.report(ctx, instances, load);
+      const next = ctx.update(
+        (state) => (state.goal.instances = autoscaler.decide(instances, load, floor, state.recommendations, now)),
+      );
       if (next === instances) continue;
       ctx.count('scaled');
       ctx.note(`scales from ${instances} to ${next} instances`);

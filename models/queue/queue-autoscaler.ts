@@ -114,13 +114,16 @@ function* setGoal(goal: Goal, ctx: ScalerContext): Flow {
 }
 
 function* autoscale(queue: NodeRef<QueueDepthProtocol>, autoscaler: HorizontalAutoscaler, ctx: ScalerContext): Flow {
+  autoscaler.report(ctx);
   for (;;) {
     yield* ctx.sleep(autoscaler.every);
     try {
       const inFlight = yield* ctx.call(queue, 'depth', {}, CALL);
       const { instances, floor } = ctx.state.goal;
-      const next = ctx.update(({ down, recommendations }) =>
-        autoscaler.decide(instances, { cpu: 0, inFlight, down }, floor, recommendations, ctx.clock.monotonic),
+      const load = { cpu: 0, inFlight, down: ctx.state.down };
+      autoscaler.report(ctx, instances, load);
+      const next = ctx.update(({ recommendations }) =>
+        autoscaler.decide(instances, load, floor, recommendations, ctx.clock.monotonic),
       );
       if (next === instances) continue;
       ctx.count('scaled');

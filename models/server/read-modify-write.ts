@@ -39,16 +39,21 @@ export function transactionOf(
 
 /**
  * Reads and writes in two calls, each with its own retries, so the read can come from a cache or a replica. After a
- * conflict it starts again, without the cache. `call` must return a conflict as a declined response.
+ * conflict it starts again, without the cache. `send` must return a conflict as a declined response. The counter
+ * `retry.conflicts` has the calls that a conflict repeats.
  */
 export function* updateInTwoCalls(
   { update, conflictRetry, expects = [] }: DownstreamCall,
   request: ComponentRequest,
-  call: (payload: ComponentRequest, usesCache: boolean) => Waitable<unknown>,
-  ctx: Pick<Context, 'sleep' | 'random'>,
+  send: (payload: ComponentRequest, usesCache: boolean) => Waitable<unknown>,
+  ctx: Pick<Context, 'sleep' | 'random' | 'count'>,
 ): Flow<unknown> {
   let delay: Micros = 0;
   for (let attempt = 1; ; attempt++) {
+    const call: typeof send = (payload, usesCache) => {
+      if (attempt > 1) ctx.count('retry.conflicts');
+      return send(payload, usesCache);
+    };
     let read = (yield* call(asRead(request), attempt === 1)) as ComponentResponse;
     // A cache with a hit rate does not know every value for which it has a hit.
     if (read.value === UNKNOWN_VALUE) read = (yield* call(asRead(request), false)) as ComponentResponse;

@@ -3,19 +3,33 @@
  * of requests.
  */
 import { groupBy } from '../../sim/base/collections.ts';
-import { chooseBins, peakOf, type TimeBins } from '../base/time-bins.ts';
+import { chooseBins, peakOf, type Series, type TimeBins } from '../base/time-bins.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { componentsByNode, componentsOf, controllersOf, isControlRole } from '../base/components.ts';
 import { boxesOf, type ComponentNodes } from '../map/boxes.ts';
 import { NodeMetrics } from '../summary/node-metrics.ts';
+import { withoutSpares } from '../summary/resources.ts';
 import type { Unit } from './axes.ts';
 import { incomingCalls } from './incoming-calls.ts';
 import { markersOf, type Marker } from './markers.ts';
 import { countedRequests, recordedRequests, type RequestSeries } from './request-series.ts';
-import { counterSeries, resourceSeries, type NamedSeries, type ResourceSeries } from './resource-series.ts';
+import {
+  counterSeries,
+  resourceSeries,
+  utilisationNamed,
+  type NamedSeries,
+  type ResourceSeries,
+} from './resource-series.ts';
 import { mergeSlos, slosOf, type ScopedSlo, type SloLine } from './slo-lines.ts';
+
+/** The series of one instance of a component. */
+export interface InstanceSeries extends Pick<RequestSeries, 'offered' | 'errorRate' | 'totals'> {
+  readonly id: string;
+  /** The use of the component's busiest resource. */
+  readonly utilisation?: Series;
+}
 
 /** A client group or a component, with its series. */
 export interface Subject extends ResourceSeries {
@@ -24,6 +38,8 @@ export interface Subject extends ResourceSeries {
   readonly nodes: readonly string[];
   /** The requests that a client group sent or a component received, or the jobs of a worker. Absent if there were none. */
   readonly requests?: RequestSeries;
+  /** The instances, if there are several. Of too many, it has those with the most and the fewest requests. */
+  readonly byInstance?: readonly InstanceSeries[];
   /** Set if `requests` are background jobs. */
   readonly isWorker?: true;
   readonly slos: readonly SloLine[];
@@ -64,6 +80,7 @@ const MAX_ENDPOINTS = 12;
 const MAX_COMPONENTS = 100;
 const MAX_MARKERS = 24;
 const MAX_NODES = 48;
+const MAX_INSTANCES = 16;
 
 interface Run {
   readonly result: RunResult;
@@ -197,6 +214,7 @@ function componentSubjects(components: readonly ComponentNodes[], run: Run): rea
   const { result, bins, metrics } = run;
   const jobsByNode = clientGroups(result.operations.filter(({ background }) => background === true));
   const callsTo = incomingCalls(result, bins);
+  const componentOf = (node: string): string | undefined => componentsByNode(result).get(node)?.name;
   return components
     .filter(({ role }) => !isControlRole(role))
     .map((component) => {
@@ -204,18 +222,30 @@ function componentSubjects(components: readonly ComponentNodes[], run: Run): rea
       const jobs = ids.map((id) => jobsByNode.get(id) ?? []);
       const isWorker = jobs.some((list) => list.length > 0);
       const requests = isWorker ? recordedRequests(bins, jobs) : (callsTo(component) ?? responsesOf(component, run));
+      const source = { bins, metrics, nodes: ids, componentOf };
+      const resources = resourceSeries(controllersOf(result, name), source);
+      const instanceOf = (id: string): InstanceSeries => {
+        const own = isWorker ? recordedRequests(bins, [jobsByNode.get(id) ?? []]) : callsTo(component, id);
+        const { offered, errorRate, totals } = own ?? recordedRequests(bins, []);
+        const utilisation = utilisationNamed(resources.utilisation?.[0]?.name ?? '', { ...source, nodes: [id] });
+        return { id, offered, errorRate, totals, ...(utilisation && { utilisation }) };
+      };
+      const started = requests === undefined ? [] : withoutSpares(ids, metrics).slice(0, MAX_NODES);
+      const byInstance = started.length < 2 ? [] : extremes(started.map(instanceOf));
       return {
         name,
         nodes: ids.slice(0, MAX_NODES),
         ...(requests === undefined ? {} : { requests }),
+        ...(byInstance.some(({ totals }) => totals.offered > 0) && { byInstance }),
         ...(isWorker ? { isWorker } : {}),
-        ...resourceSeries(controllersOf(result, name), {
-          bins,
-          metrics,
-          nodes: ids,
-          componentOf: (node) => componentsByNode(result).get(node)?.name,
-        }),
+        ...resources,
         slos: mergeSlos(scopedSlos(component, run)),
       };
     });
+}
+
+function extremes(instances: readonly InstanceSeries[]): readonly InstanceSeries[] {
+  const sorted = instances.toSorted((a, b) => b.totals.offered - a.totals.offered);
+  const middle = new Set(sorted.slice(MAX_INSTANCES / 2, -MAX_INSTANCES / 2));
+  return instances.filter((one) => !middle.has(one));
 }

@@ -21,29 +21,38 @@ export const isRequest = (message: string, role: string): boolean =>
   !PROBES.has(message) && !(role === 'broker' && POLLS.has(message));
 
 /**
- * Returns a function that gives the series of a component, or undefined if it got no calls. Calls between its own
- * instances and calls from monitors and controllers are not load.
+ * Returns a function that gives the series of a component, or of one of its instances, or undefined if it got no calls.
+ * Calls between its own instances and calls from monitors and controllers are not load.
  */
 export function incomingCalls(
   result: RunResult,
   bins: TimeBins,
-): (component: ComponentNodes) => RequestSeries | undefined {
+): (component: ComponentNodes, instance?: string) => RequestSeries | undefined {
   const { traffic } = result;
   if (traffic === undefined) return () => undefined;
   const control = controlNodes(result);
-  const into = <T extends Link>({ ids }: ComponentNodes, links: readonly T[]): readonly T[] => {
+  const into = <T extends Link>(
+    { ids }: ComponentNodes,
+    instance: string | undefined,
+    links: readonly T[],
+  ): readonly T[] => {
     const own = new Set(ids);
-    return links.filter(({ from, to }) => own.has(to) && !own.has(from) && !control.has(from));
+    return links.filter(
+      ({ from, to }) =>
+        (instance === undefined ? own.has(to) : to === instance) && !own.has(from) && !control.has(from),
+    );
   };
   const { latency, every } = traffic;
   if (latency !== undefined && latency.links.length > 0) {
-    return (component) => {
-      const links = into(component, latency.links).filter(({ message }) => isRequest(message, component.role));
+    return (component, instance) => {
+      const links = into(component, instance, latency.links).filter(({ message }) =>
+        isRequest(message, component.role),
+      );
       return links.length === 0 ? undefined : timedCalls(bins, links, latency.every);
     };
   }
-  return (component) => {
-    const links = into(component, traffic.links).filter(({ calls }) => calls !== undefined);
+  return (component, instance) => {
+    const links = into(component, instance, traffic.links).filter(({ calls }) => calls !== undefined);
     const counts = (...fields: readonly Exclude<keyof LinkTraffic, keyof Link>[]): readonly Bucketed[] =>
       links.flatMap((link) => fields.map((field) => ({ bucketUs: every, values: link[field] ?? [] })));
     if (links.length === 0) return undefined;

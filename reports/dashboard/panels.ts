@@ -1,8 +1,8 @@
 /** Chooses the charts of a client group or component, with their lines and scales. */
-import { peakOf, type TimeBins } from '../base/time-bins.ts';
+import { peakOf, type Series, type TimeBins } from '../base/time-bins.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { formatValue, linearAxis, logAxis, type Axis, type Unit } from './axes.ts';
-import { overallErrorRate, type Subject } from './dashboard-data.ts';
+import { overallErrorRate, type InstanceSeries, type Subject } from './dashboard-data.ts';
 import type { LatencySeries, RequestSeries } from './request-series.ts';
 import type { NamedSeries } from './resource-series.ts';
 import type { SloLine } from './slo-lines.ts';
@@ -23,6 +23,8 @@ export interface Panel {
   readonly axis: Axis;
   readonly lines: readonly Line[];
   readonly slos: readonly SloLine[];
+  /** Set if each line is an instance. The lines of other variants are then left out. */
+  readonly isByInstance?: true;
 }
 
 /** A queue whose mean length stays below this would be an empty chart. */
@@ -41,7 +43,40 @@ export function panelsOf(subject: Subject): readonly Panel[] {
     queues && highest(queues) >= NOTABLE_QUEUE ? levelPanel('Queue length', 'count', queues) : undefined,
     hitRate && { ...levelPanel('Hit rate', 'share', [{ name: 'hits', values: hitRate }]), remark: 'share of lookups' },
     instances && levelPanel('Instances', 'count', instances),
+    ...instancePanels(subject),
   ].filter((panel) => panel !== undefined);
+}
+
+export const SHARE_PANEL = 'Share by instance';
+const INSTANCE_TONES = ['blue', 'amber', 'green', 'purple', 'teal', 'pink', 'grey'] as const;
+const INSTANCE_SHAPES = ['solid', 'dashed', 'dotted'] as const;
+
+/** Returns the share, the load and the errors of each instance. An instance has the same style in all three. */
+function instancePanels({ byInstance = [], requests, utilisation, isWorker }: Subject): readonly Panel[] {
+  if (byInstance.length === 0 || requests === undefined) return [];
+  const panel = (title: string, remark: string, unit: Unit, valuesOf: (one: InstanceSeries) => Series): Panel => {
+    const lines = byInstance.map((one, i): Line => ({
+      name: one.id,
+      values: valuesOf(one),
+      tone: INSTANCE_TONES[i % INSTANCE_TONES.length] as Line['tone'],
+      shape: INSTANCE_SHAPES[Math.floor(i / INSTANCE_TONES.length)] ?? 'dotted',
+    }));
+    return { title, remark, unit, axis: linearAxis(highest(lines) || 1, unit), lines, slos: [], isByInstance: true };
+  };
+  // The last few requests of a run would make one instance's share jump to 100 %.
+  const fewest = peakOf(requests.offered) / 20;
+  const shareOf = ({ offered }: InstanceSeries): Series =>
+    requests.offered.map((all, bin) => (all && all >= fewest ? Math.min(1, (offered[bin] ?? 0) / all) : null));
+  const most = byInstance.reduce((a, b) => (b.totals.offered > a.totals.offered ? b : a));
+  const largest = `${most.id} gets ${formatValue(most.totals.offered / requests.totals.offered, 'share')}`;
+  const resource = utilisation?.[0]?.name;
+  return [
+    panel(SHARE_PANEL, largest, 'share', shareOf),
+    resource === undefined
+      ? panel('Load by instance', isWorker ? 'jobs' : 'requests', 'rate', ({ offered }) => offered)
+      : panel('Load by instance', resource, 'share', (one) => one.utilisation ?? []),
+    ...(requests.totals.failed > 0 ? [panel('Errors by instance', 'error rate', 'share', (one) => one.errorRate)] : []),
+  ];
 }
 
 const highest = (lines: readonly NamedSeries[], slos: readonly SloLine[] = []): number =>
@@ -139,7 +174,7 @@ export function overlaid(panel: Panel, others: readonly Counterpart[]): Panel {
     const line = same?.lines.find(({ name }) => name === panel.lines[0]?.name);
     return line === undefined ? [] : [variantLine(line, { title, bins }, i)];
   });
-  if (added.length === 0) return panel;
+  if (added.length === 0 || panel.isByInstance) return panel;
   const { unit, axis, slos } = panel;
   const lines = [...panel.lines, ...added];
   if (unit === 'duration') return { ...panel, lines, ...latencyScale(lines, slos) };

@@ -11,6 +11,7 @@ import {
 } from '../base/time-bins.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { NamedGauge, NodeMetrics } from '../summary/node-metrics.ts';
+import { BYPASSED } from '../summary/incoming-load.ts';
 import { identify, limitedResources, qualifiedName } from '../summary/limited-resources.ts';
 import { hasLag, queuesOf } from '../summary/resources.ts';
 
@@ -54,7 +55,7 @@ export function resourceSeries(controllers: readonly string[], source: Source): 
     ...(utilisation.length === 0 ? {} : { utilisation }),
     ...(queues.length === 0 ? {} : { queues }),
     ...(lags.length === 0 ? {} : { lag: levels(bins, lags).map(compact) }),
-    ...(isCache ? { hitRate: ratios(lookups('hits'), lookups('hits', 'misses')) } : {}),
+    ...(isCache ? { hitRate: ratios(lookups('hits'), lookups('hits', 'misses', BYPASSED)) } : {}),
     ...(instances.length === 0 ? {} : { instances }),
   };
 }
@@ -110,6 +111,12 @@ function utilisationOf(source: Source): readonly NamedSeries[] {
     mean === null ? null : peakOf(each.map((instance) => instance[bin] ?? null)),
   );
   return [...lines, { name: `${name}, busiest instance`, values }];
+}
+
+/** Returns the utilisation of one resource, named as in `utilisation`, or undefined if the nodes do not have it. */
+export function utilisationNamed(name: string, source: Source): Series | undefined {
+  const usages = usagesOf(source).filter(({ resource }) => labelOf(resource, source.componentOf) === name);
+  return usages.length === 0 ? undefined : meanUtilisation(usages);
 }
 
 function meanUtilisation(usages: readonly Usage[]): Series {

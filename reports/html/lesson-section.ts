@@ -3,7 +3,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup, withCode } from '../base/markup.ts';
 import type { HtmlOptions } from './report.ts';
 
-export function lessonSection(result: RunResult, { related = {} }: HtmlOptions): Markup | '' {
+export function lessonSection(result: RunResult, { related = {}, contrast }: HtmlOptions): Markup | '' {
   const { fixedBy = [], fixes = [], expectation } = result;
   // The explanation describes the expected outcome.
   const explanation = expectation.met ? result.explanation : undefined;
@@ -20,6 +20,14 @@ export function lessonSection(result: RunResult, { related = {} }: HtmlOptions):
       ${names.map(reference)}
     </div>`;
   return html`<section id="lesson" aria-label="Explanation">
+    ${contrast?.checks.map(
+      ({ check, here, there }) =>
+        html`<p class="contrast">
+          <strong>${isolated(check)}</strong>
+          <span><span class="good">✓ Here:</span> ${withCode(here)}</span>
+          <span><span class="bad">✗ ${isolated(contrast.scenario)}:</span> ${withCode(there)}</span>
+        </p>`,
+    )}
     ${explanation !== undefined && html`<p><strong>Why.</strong> ${withCode(explanation)}</p>`}
     ${fixedBy.length + fixes.length > 0 && html`<dl>${group('Fixed by', fixedBy)}${group('Fixes', fixes)}</dl>`}
   </section>`;

@@ -8,6 +8,7 @@
 import { clipped, printable } from '../../explain/base/printable.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { Inevitability } from '../../sim/search/results/inevitability.ts';
+import type { Contrast } from '../model/contrast.ts';
 import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { runStatus } from '../model/run-outline.ts';
@@ -76,6 +77,11 @@ export interface HtmlOptions {
    * @defaultValue The report shows only their names.
    */
   readonly related?: Readonly<Record<string, { readonly url: string } | { readonly command: string }>>;
+  /**
+   * The comparison with the scenario that this one fixes.
+   * @internal
+   */
+  readonly contrast?: Contrast | undefined;
   /** A repro file to embed, so that the report itself can be passed to `orrery replay`. */
   readonly repro?: unknown;
   /** The simulator to embed. It requires `repro`. Without it, the report shows the run but cannot replay it. */

@@ -14,6 +14,8 @@ export interface LabelledArrow {
   readonly now: LinkSnapshot;
   /** The thickness of the arrow. */
   readonly wide: number;
+  /** Set for an arrow that divides among instances, which leaves no space for a wide label. */
+  readonly isStacked?: boolean;
 }
 
 interface Area {
@@ -52,7 +54,7 @@ export function arrowLabels(arrows: readonly LabelledArrow[], { boxes, down }: F
 }
 
 /** Returns the places on both sides of the arrow, the best first. */
-function placesOf({ arrow, now: { said, trouble }, wide }: LabelledArrow, down: boolean): readonly Place[] {
+function placesOf({ arrow, now: { said, trouble }, wide, isStacked }: LabelledArrow, down: boolean): readonly Place[] {
   const [x, y] = arrow.label;
   const apart = wide / 2 + 3;
   const stacked = {
@@ -62,7 +64,7 @@ function placesOf({ arrow, now: { said, trouble }, wide }: LabelledArrow, down: 
   };
   if (down) return [x + apart + 2, x - apart - stacked.width].map((left) => ({ ...stacked, x: left, y: y - LINE + 1 }));
   const inLine = { width: `${said} ${trouble}`.trim().length * CHARACTER, height: LINE, isStacked: false };
-  return [inLine, stacked].flatMap((size) =>
+  return (isStacked ? [stacked] : [inLine, stacked]).flatMap((size) =>
     [y - apart - size.height, y + apart].map((top) => ({ ...size, x: x - size.width / 2, y: top })),
   );
 }

@@ -4,7 +4,7 @@ import { windowAt } from './smoothing.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { instant } from '../../explain/base/quantity.ts';
-import { downNodesAt, faultsAt, linkAt, nodeAt, partAt } from './snapshot.ts';
+import { downNodesAt, faultsAt, linkAt, loadAt, loadText, nodeAt, partAt } from './snapshot.ts';
 import type { MapData, MapPart } from './map-data.ts';
 
 /** Nodes beyond this number are counted but not named. */
@@ -61,14 +61,17 @@ function statesOf(map: MapData, part: MapPart, at: Micros): Markup {
     <td>${part.count === 1 ? '' : `${part.count} nodes`}</td>
     <td>${partAt(map, part, at).text}</td>
   </tr> `;
-  const nodes = part.nodes.map((node) => ({ node, now: nodeAt(map, node, at) }));
-  const reported = nodes.filter(({ now }) => now.text !== '');
+  const nodes = part.nodes.map((node) => ({
+    node,
+    text: [nodeAt(map, node, at).text, loadText(loadAt(map, node, at))].filter(Boolean).join(', '),
+  }));
+  const reported = nodes.filter(({ text }) => text !== '');
   return html`${whole}${reported.map(
-    ({ node, now }) =>
+    ({ node, text }) =>
       html`<tr>
         <td></td>
         <td>${isolated(node.id)}</td>
-        <td>${now.text}</td>
+        <td>${text}</td>
       </tr> `,
   )}`;
 }

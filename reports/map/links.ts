@@ -2,7 +2,13 @@
 import { totalsPerBin, type Bins, type TimeBins } from '../base/time-bins.ts';
 import { appendTo } from '../../sim/base/collections.ts';
 import type { LinkTraffic, Traffic } from '../../sim/world/traffic.ts';
+import { isControlRole } from '../base/components.ts';
 import type { ComponentNodes } from './boxes.ts';
+
+/** The part of a link's calls that goes to one instance, in the bins of the link. */
+export interface LinkBranch extends Pick<MapLink, 'sent' | 'ended' | 'bad'> {
+  readonly id: string;
+}
 
 export interface MapLink {
   /** The indices of the two components. They are equal for traffic between instances of one component. */
@@ -17,9 +23,16 @@ export interface MapLink {
   readonly bins?: TimeBins;
   /** `fail` if the link carries mostly calls, and `lost` if it carries mostly messages. */
   readonly word: 'fail' | 'lost';
+  /** The calls to each instance, if the callee has several and the caller sends it requests. */
+  readonly branches?: readonly LinkBranch[];
   /** What a link to or from a program counts. One request takes several packets. */
   readonly unit?: 'packets' | 'requests';
 }
+
+type Count = Exclude<keyof LinkTraffic, 'from' | 'to'>;
+
+const FAILURES = ['refused', 'failed', 'timedOut'] as const;
+const MOST_BRANCHES = 48;
 
 const sum = (values: readonly number[] = []): number => values.reduce((total, value) => total + value, 0);
 
@@ -36,23 +49,30 @@ export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly C
   return [...between]
     .toSorted(([a], [b]) => a - b)
     .map(([key, members]) => {
-      const of = (...names: readonly Exclude<keyof LinkTraffic, 'from' | 'to'>[]): readonly number[] => {
-        const lists = members.flatMap((link) => names.map((name) => link[name] ?? []));
+      const of = (some: readonly LinkTraffic[], ...names: readonly Count[]): readonly number[] => {
+        const lists = some.flatMap((link) => names.map((name) => link[name] ?? []));
         const sources = lists.map((values) => ({ bucketUs: every, values }));
         return totalsPerBin({ ...bins, end: bins.count * bins.width }, sources);
       };
       const calls = sum(members.map((link) => sum(link.calls)));
       const messages = sum(members.map((link) => sum(link.messages)));
       const isReported = messages > calls;
-      const sent = of('calls', 'messages');
+      const countsOf = (some: readonly LinkTraffic[]): Omit<LinkBranch, 'id'> => {
+        const sent = of(some, 'calls', 'messages');
+        if (isReported) return { sent, ended: sent, bad: of(some, 'lost') };
+        return { sent, ended: of(some, 'answered', ...FAILURES), bad: of(some, ...FAILURES) };
+      };
       const [from, to] = [Math.floor(key / parts.length), key % parts.length];
       const isPackets = isReported && [from, to].some((part) => parts[part]?.role === 'program');
+      const { ids } = parts[to] as ComponentNodes;
+      const isLoad = !isReported && from !== to && !isControlRole(parts[from]?.role ?? '');
+      const branched = isLoad && ids.length > 1 && ids.length <= MOST_BRANCHES ? ids : [];
+      const branches = branched.map((id) => ({ id, ...countsOf(members.filter((link) => link.to === id)) }));
       return {
         from,
         to,
-        sent,
-        ended: isReported ? sent : of('answered', 'refused', 'failed', 'timedOut'),
-        bad: isReported ? of('lost') : of('refused', 'failed', 'timedOut'),
+        ...countsOf(members),
+        ...(branches.length > 0 && { branches }),
         word: isReported ? 'lost' : 'fail',
         ...(isPackets ? { unit: 'packets' } : {}),
       };

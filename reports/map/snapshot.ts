@@ -50,6 +50,17 @@ export function linkAt(map: MapData, { sent, ended, bad, word, unit, bins }: Map
   return { rate, share, said, trouble: share < 0.01 ? '' : `${roundedPercent(share)} ${word}` };
 }
 
+const branchesTo = ({ links }: MapData, { id }: MapNode): readonly MapLink[] =>
+  links.flatMap((link) => link.branches?.flatMap((one) => (one.id === id ? { ...link, ...one } : [])) ?? []);
+
+/** Returns the requests per second that one of several instances receives, or undefined if they are not counted. */
+export function loadAt(map: MapData, node: MapNode, at: Micros): number | undefined {
+  const rates = branchesTo(map, node).map((branch) => linkAt(map, branch, at).rate);
+  return rates.length === 0 ? undefined : rates.reduce((a, b) => a + b);
+}
+
+export const loadText = (rate: number | undefined): string => (rate === undefined ? '' : perSecond(rate));
+
 /** A queue shorter than this is not highlighted. */
 const LONG = 2;
 
@@ -138,9 +149,10 @@ const faultsOn = (map: MapData, { id }: MapNode, at: Micros): readonly string[] 
 ];
 
 /** Returns true if the map ever has anything to show for the node. Other nodes get no space. */
-export const hasDetails = (map: MapData, { id, phases, busy, resources, queue, ejected }: MapNode): boolean =>
-  (phases ?? busy ?? resources ?? queue ?? ejected) !== undefined ||
-  map.faults.some((fault) => !isForAll(fault, map) && fault.nodes.includes(id));
+export const hasDetails = (map: MapData, node: MapNode): boolean =>
+  (node.phases ?? node.busy ?? node.resources ?? node.queue ?? node.ejected) !== undefined ||
+  branchesTo(map, node).length > 0 ||
+  map.faults.some((fault) => !isForAll(fault, map) && fault.nodes.includes(node.id));
 
 export interface ComponentSnapshot {
   /** The subtitle, such as `server, 5 instances`. For clients, it gives the rate of successful operations. */

@@ -7,6 +7,8 @@ import {
   instancesAt,
   isRunning,
   linkAt,
+  loadAt,
+  loadText,
   nodeAt,
   partAt,
   IDLE_RATE,
@@ -36,14 +38,23 @@ export function mapSvg(map: MapData, frame: Frame, at: Micros, selected?: string
   // Failing arrows are drawn last, so that healthy ones do not cover them.
   const ribbons = arrows
     .toSorted((a, b) => a.now.share - b.now.share)
-    .map(({ arrow, now, isChosen, wide }) =>
-      ribbon(arrow, now, { wide, at, isFaded: chosen >= 0 && !isChosen && now.trouble === '' }),
-    );
+    .flatMap(({ arrow, now, isChosen, wide }) => {
+      const style = { wide, at, isFaded: chosen >= 0 && !isChosen && now.trouble === '' };
+      const branches = branchesOf(map, arrow, boxes[arrow.link.to] as FrameBox, at);
+      if (branches.length === 0) return ribbon(arrow, now, style);
+      return [
+        ribbon({ ...arrow, path: () => arrow.path(FAN) }, now, { ...style, hasTip: false }),
+        ...branches.map((branch) => {
+          const own = linkAt(map, branch.link, at);
+          return ribbon(branch, own, { ...style, wide: Math.max(1, wide * (own.rate / (now.rate || 1))) });
+        }),
+      ];
+    });
   const labelled = compact
     ? arrows
         .filter(({ isChosen }) => isChosen || !isCrowded)
         .map((one) => ({ ...one, now: { ...one.now, trouble: '' } }))
-    : arrows;
+    : arrows.map((one) => ({ ...one, isStacked: one.arrow.link.branches !== undefined }));
   return html`<svg
     viewBox="0 0 ${Math.ceil(width)} ${Math.ceil(height)}"
     width="${Math.ceil(width)}"
@@ -60,13 +71,42 @@ function widthOf(rate: number, most: number, compact: boolean): number {
   return rate < IDLE_RATE ? 1 : compact ? 1 + 3.5 * share : 2 + 14 * share;
 }
 
+/** The distance from a box at which an arrow divides among its instances. */
+const FAN = 46;
+
+/** Returns an arrow to each running instance, if the box has a row for each and the arrow meets its side. */
+function branchesOf(map: MapData, arrow: FrameArrow, box: FrameBox, at: Micros): readonly FrameArrow[] {
+  const { link, towards, end } = arrow;
+  if (box.cells || towards === 'down' || towards === 'up') return [];
+  const [x, y] = end;
+  const step = towards === 'right' ? 1 : -1;
+  return box.nodes
+    .filter((node) => isRunning(map, node, at))
+    .flatMap((node, i): FrameArrow | [] => {
+      const branch = link.branches?.find(({ id }) => id === node.id);
+      if (branch === undefined) return [];
+      const row = Math.round(box.y + insetOf(box.part).top + box.head + i * ROW + 7);
+      const bend = x - step * 0.6 * FAN;
+      const path = (tip: number): string =>
+        `M${x - step * FAN} ${y}C${bend} ${y} ${bend} ${row} ${x - step * tip} ${row}`;
+      return { ...arrow, link: { ...link, ...branch }, path, end: [x, row] };
+    });
+}
+
+interface RibbonStyle {
+  readonly wide: number;
+  readonly at: Micros;
+  readonly isFaded: boolean;
+  readonly hasTip?: boolean;
+}
+
 /** The distance between the animated dots, which move 1 px per 20 ms of virtual time. */
 const DOT_GAP = 16;
 
 function ribbon(
   { path, end: [x, y], towards }: FrameArrow,
   { rate, share }: LinkSnapshot,
-  { wide, at, isFaded }: { readonly wide: number; readonly at: Micros; readonly isFaded: boolean },
+  { wide, at, isFaded, hasTip = true }: RibbonStyle,
 ): Markup {
   const tip = 7 + wide * 0.4;
   const way = path(tip - 1);
@@ -77,12 +117,13 @@ function ribbon(
     down: `l${-half} ${-tip}h${2 * half}z`,
     up: `l${-half} ${tip}h${2 * half}z`,
   }[towards];
+  const point = hasTip && html`<path d="M${x} ${y}${head}" class="tip" />`;
   const stroke = wide.toFixed(1);
   const red = (share ** 0.7).toFixed(2);
   const dots = html`<path d="${way}" class="dots" stroke-dashoffset="${(-(at / 20_000) % DOT_GAP).toFixed(1)}" />`;
   return html`<g class="${rate < IDLE_RATE ? 'flow still' : 'flow'}${isFaded ? ' faded' : ''}">
-    <path d="${way}" stroke-width="${stroke}" /><path d="M${x} ${y}${head}" class="tip" />
-    ${share === 0 ? '' : html`<g class="bad" opacity="${red}"><path d="${way}" stroke-width="${stroke}" /><path d="M${x} ${y}${head}" class="tip" /></g>`}
+    <path d="${way}" stroke-width="${stroke}" />${point}
+    ${share === 0 ? '' : html`<g class="bad" opacity="${red}"><path d="${way}" stroke-width="${stroke}" />${point}</g>`}
     ${wide < 4 ? '' : dots}
   </g>`;
 }
@@ -139,6 +180,7 @@ function boxOf(map: MapData, whole: FrameBox, at: Micros): Markup {
   const { part, width, height, head, cells, inner } = interiorOf(box);
   const { text, tone } = partAt(map, part, at);
   const now = nodes.map((node) => nodeAt(map, node, at));
+  const loads = nodes.map((node) => loadAt(map, node, at));
   const affected = now.some((one) => one.tone === 'bad');
   const among = inner === undefined ? undefined : linkAt(map, inner, at);
   const room = width - 2 * PAD;
@@ -147,7 +189,7 @@ function boxOf(map: MapData, whole: FrameBox, at: Micros): Markup {
     <text x="${PAD}" y="20" class="name">${cut(part.name, room)}</text>
     <text x="${PAD}" y="36" class="${tone}">${cut(subtitle, room * 1.1)}</text>
     <g transform="translate(0 ${head})">
-      ${cells ? cellsOf(box, now, room) : nodes.map((node, i) => row(withoutName(node, part), now[i] as NodeSnapshot, i * ROW, { room, single: whole.nodes.length === 1 }))}
+      ${cells ? cellsOf(box, now, loads, room) : nodes.map((node, i) => row(withoutName(node, part), now[i] as NodeSnapshot, i * ROW, { room, single: whole.nodes.length === 1, load: loadText(loads[i]) }))}
     </g>
     ${among === undefined ? '' : html`<text x="${PAD}" y="${height - 9}">${cut(`internal ${among.said}`, room)} <tspan class="bad">${among.trouble}</tspan></text>`}
   `;
@@ -160,10 +202,15 @@ function row(
   { id, place }: Pick<MapNode, 'id' | 'place'>,
   { text, tone, busy }: NodeSnapshot,
   top: number,
-  { room, single }: { readonly room: number; readonly single: boolean },
+  { room, single, load }: { readonly room: number; readonly single: boolean; readonly load: string },
 ): Markup {
   const name = single ? '' : place === undefined ? id : `${id} ${place}`;
-  const left = PAD + (single ? 0 : Math.min(room * 0.4, name.length * CHARACTER + 8));
+  const nameEnd = PAD + (single ? 0 : Math.min(room * 0.4, name.length * CHARACTER + 8));
+  const loadWidth = Math.max(load.length, 5) * CHARACTER + 4;
+  // The state of an instance matters more than its rate.
+  const hasLoad = load !== '' && cut(text, (room - (nameEnd - PAD) - loadWidth) * 1.1) === text;
+  const left = nameEnd + (hasLoad ? loadWidth : 0);
+  const rate = hasLoad && html`<text x="${nameEnd}" y="${top + 11}" class="load">${load}</text>`;
   // The text takes the space of the bar if it needs it.
   const hasBar = busy !== undefined && cut(text, room - (left - PAD) - BAR - 6) === text;
   const bar = !hasBar
@@ -181,20 +228,29 @@ function row(
     >${tone === 'bad' ? html`<rect x="5" y="${top - 4}" width="${room + 2 * PAD - 10}" height="${ROW - 2}" rx="4" class="strike" />` : ''}<text
       x="${PAD}"
       y="${top + 11}"
-      >${cut(name, left)}</text
-    >${bar}<text x="${PAD + room}" y="${top + 11}" class="end ${tone}">${cut(text, (room - used) * 1.1)}</text></g
+      >${cut(name, nameEnd)}</text
+    >${rate}${bar}<text x="${PAD + room}" y="${top + 11}" class="end ${tone}"
+      >${cut(text, (room - used) * 1.1)}</text
+    ></g
   >`;
 }
 
-/** Draws many instances as one cell each. The fill shows the utilisation and the tooltip shows the state. */
-function cellsOf({ nodes, part }: FrameBox, now: readonly NodeSnapshot[], room: number): Markup {
+/** Draws many instances as one cell each. The fill shows the utilisation or else the load, and the tooltip shows the state. */
+function cellsOf(
+  { nodes, part }: FrameBox,
+  now: readonly NodeSnapshot[],
+  loads: readonly (number | undefined)[],
+  room: number,
+): Markup {
   const { across, height, gap } = CELL;
   const wide = (room + gap) / across - gap;
+  const most = Math.max(...loads.map((load) => load ?? 0));
   const cells = nodes.map((node, i) => {
-    const { text, tone, busy = 0 } = now[i] as NodeSnapshot;
+    const { text, tone, busy = (loads[i] ?? 0) / (most || 1) } = now[i] as NodeSnapshot;
     const [x, y] = [PAD + (i % across) * (wide + gap), Math.floor(i / across) * (height + gap) - 3];
     return html`<g class="cell ${tone}" transform="translate(${x.toFixed(1)} ${y})"
-      ><title>${node.id} ${text}</title><rect width="${wide.toFixed(1)}" height="${height}" rx="3" /><rect
+      ><title>${[node.id, loadText(loads[i]), text].filter(Boolean).join(' ')}</title
+      ><rect width="${wide.toFixed(1)}" height="${height}" rx="3" /><rect
         width="${(wide * busy).toFixed(1)}"
         height="${height}"
         rx="3"

@@ -1,10 +1,12 @@
 /** The input of every reporter: the result of a run, or the error that prevented it. */
+import type { Remedies } from '../../sim/internal.ts';
 import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import type { Repro } from '../../sim/run/repro.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RegressionText } from '../base/regression-block.ts';
 import type { RunSummary } from '../summary/summary-data.ts';
 import type { RunWarning } from '../summary/warnings.ts';
+import type { Contrast } from './contrast.ts';
 import type { ReportStatus } from './report.ts';
 import type { ReplayOutcome } from '../../sim/run/replay.ts';
 
@@ -48,6 +50,10 @@ export interface RunEntry extends ScenarioLabels {
   readonly pagePath?: string;
   /** The reason why the HTML report could not be written. It does not affect the status. */
   readonly reportError?: string;
+  /** For a single passing run, its comparison with the scenario that it fixes. */
+  readonly contrast?: Contrast;
+  /** The changes of a failed YAML design under which its checks held, if `--remedies` searched for them. */
+  readonly remedies?: Remedies;
   /** Describes how a repetition of the run differed from it. */
   readonly divergence?: string;
   /** If the run replays a repro, the result of their comparison, which decides the exit code. */

@@ -73,6 +73,18 @@ export const stepRows = (result: RunResult, calls: readonly PrintedStep[] = []):
 
 const stepSection = (rows: readonly StepRow[]): Section => plainSection('What happened', { style: 'steps', rows });
 
+/** Answers the question of a passing scenario with its numbers, beside those of the scenario that it fixes. */
+function answerSection({ result, contrast }: RunEntry): Section {
+  if (contrast === undefined) return plainSection('Answer');
+  return plainSection(
+    'Answer',
+    listBlock('question', result.question),
+    ...contrast.checks.map(({ check, here, there }) =>
+      listBlock('check', [check, `✓ here: ${here}`, `✗ ${contrast.scenario}: ${there}`]),
+    ),
+  );
+}
+
 /** Returns the scenario's own explanation, which describes its expected outcome, and the related scenarios. */
 const lessonSection = ({ explanation, fixedBy, fixes }: RunResult): Section =>
   plainSection(
@@ -194,7 +206,7 @@ export function runSections(entry: ReportEntry, hasSummary = false): readonly Se
     const steps = hasSummary && result.status === 'violated' ? stepRows(result) : undefined;
     return [
       ...(steps ? [stepSection(steps)] : []),
-      ...(hasSummary ? [lessonSection(result)] : []),
+      ...(hasSummary ? [answerSection(entry), lessonSection(result)] : []),
       rowSection('Programs', endedRows(entry)),
       outputSection(result, steps ?? []),
       ...acceptance,

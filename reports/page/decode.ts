@@ -1,5 +1,6 @@
 /** Reads the embedded trace and data from the report. */
 import { type PageTrace, unpackTrace } from '../packing/trace-columns.ts';
+import { withRequestLabels } from './request-labels.ts';
 import { bytesOf, textOf } from './unpack.ts';
 
 /** Reads embedded JSON, which may be compressed. Returns undefined if the element does not exist. */
@@ -13,5 +14,5 @@ export async function readTrace(): Promise<PageTrace | undefined> {
   const texts = document.getElementById('trace-texts');
   if (columns === null || texts === null) return undefined;
   const [bytes, json] = await Promise.all([bytesOf(columns), textOf(texts)]);
-  return unpackTrace({ columns: bytes, texts: json });
+  return withRequestLabels(unpackTrace({ columns: bytes, texts: json }));
 }

@@ -83,6 +83,7 @@ function findingSection(group: GroupEntry, isFull: boolean, summary: SearchSumma
       ...details(listBlock('recovery', recoveryText(finding))),
       literalBlock('replay', replayCommand),
       literalBlock('retest', example.retestCommand),
+      literalBlock('remedy', example.remediesCommand),
       literalBlock('report', page, [pagePath ?? []].flat()),
       ...faultBlocks(finding),
       caveatBlock('permanent', example.isDesign || example.isCompose ? undefined : permanenceText(finding)),

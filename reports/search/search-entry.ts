@@ -61,6 +61,8 @@ export interface FindingEntry {
   readonly replayCommand: string;
   /** The command that searches around the repro, and fails until the bug is fixed. */
   readonly retestCommand?: string | undefined;
+  /** For a YAML design, the command that tries changes under the faults of the finding. */
+  readonly remediesCommand?: string | undefined;
   /** The command that repeats each of the finding's `triggers`. */
   readonly triggerCommands?: readonly string[];
   /** Set if the replays for its report differed from each other. */

@@ -3,16 +3,9 @@ import { sum } from '../../sim/base/collections.ts';
 import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import type { LinkTraffic } from '../../sim/world/traffic.ts';
-import {
-  componentsByNode,
-  componentsWith,
-  controllersOf,
-  controlNodes,
-  isController,
-  splitInferred,
-} from '../base/components.ts';
+import { componentsWith, controllersOf, isController, splitInferred } from '../base/components.ts';
 import { countOutcomes } from './clients.ts';
+import { hasLeader, hitRateOf, incomingLinks, isUneven, totalOf } from './incoming-load.ts';
 import { lifecycleOf, rolloutOf } from './lifecycle.ts';
 import { qualifiedName } from './limited-resources.ts';
 import { amountDuring, greatest, perSecond, type NodeMetrics } from './node-metrics.ts';
@@ -72,19 +65,27 @@ export function summariseComponents(
   return rows.map(({ name, role, instances: all, consumes: source }) => {
     const nodes = withoutSpares(all, metrics);
     const throughputs = throughputOf(nodes);
+    const jobs = nodes.flatMap((node) => jobsByNode.get(node) ?? []);
+    const received =
+      jobs.length > 0
+        ? nodes.map((node) => countOutcomes([jobsByNode.get(node) ?? []].flat()).total)
+        : incomingLinks(result, nodes).map((links) => totalOf(links, 'calls'));
+    const total = nodes.length > 1 ? sum(received) : 0;
+    // An instance that ran for a part of the run has met another load.
+    const comparable = received.filter((_, i) => runningShare(nodes[i] as string, run) > 0.99);
     const instances = nodes.map((node, i): InstanceSummary => {
       const throughput = throughputs === undefined ? {} : { throughputPerSecond: throughputs[i] ?? 0 };
       return {
         node,
         ...throughput,
+        ...(total > 0 && { share: (received[i] ?? 0) / total }),
         resources: (measured.get(node) ?? []).map(({ usage }) => usage),
         meanQueueLength: meanQueueLength(node, run),
       };
     });
     const queue = summariseQueues(nodes, run);
-    const lookups = metrics.total(nodes, 'hits', 'misses');
+    const cacheHitRate = hitRateOf(result, nodes, metrics);
     const attemptsPerCall = metrics.attemptsPerCall(nodes);
-    const jobs = nodes.flatMap((node) => jobsByNode.get(node) ?? []);
     const exceededPollIntervals = metrics.total(nodes, 'poll-intervals.exceeded');
     const rejected = rejectionsOf(nodes, role, metrics);
     const rollout = role === 'rollout' ? rolloutOf(all[0] as string, result) : undefined;
@@ -97,7 +98,8 @@ export function summariseComponents(
       ...(throughputs === undefined ? {} : { throughputPerSecond: sum(throughputs) }),
       ...busiestResource(role === 'replica' ? withoutStandbys(instances) : instances, run),
       ...(queue === undefined ? {} : { queue }),
-      ...(lookups === 0 ? {} : { cacheHitRate: metrics.total(nodes, 'hits') / lookups }),
+      ...(cacheHitRate === undefined ? {} : { cacheHitRate }),
+      ...(total > 0 && isUneven(comparable) && !hasLeader(result, nodes) && { isUneven: true }),
       ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
       ...(rejected === undefined ? {} : { rejected }),
       ...(jobs.length === 0 ? {} : { jobs: countOutcomes(jobs) }),
@@ -109,12 +111,6 @@ export function summariseComponents(
   });
 }
 
-/** Returns whether the calls between two components are those of a consumer to its log, or of a stream's own checkpoint coordinator. */
-function isPolling(caller: RunComponent | undefined, callee: RunComponent | undefined): boolean {
-  if (caller === undefined || callee === undefined) return false;
-  return caller.consumes === (callee.owner ?? callee.name) || caller.type === 'checkpoints';
-}
-
 /** Returns a function that gives the throughput of each instance of a component, or undefined if it is not known. */
 function throughputMeter(
   result: RunResult,
@@ -122,14 +118,6 @@ function throughputMeter(
   jobsByNode: ReadonlyMap<string, OperationTally>,
 ): (nodes: readonly string[]) => readonly number[] | undefined {
   const { traffic } = result;
-  const control = controlNodes(result);
-  const components = componentsByNode(result);
-  const incoming = new Map<string, LinkTraffic[]>();
-  for (const link of traffic?.links ?? []) {
-    if (!incoming.has(link.to)) incoming.set(link.to, []);
-    const isLoad = !control.has(link.from) && !isPolling(components.get(link.from), components.get(link.to));
-    if (isLoad) incoming.get(link.to)?.push(link);
-  }
   const rate = (values: readonly number[] = [], bucketUs = end): number =>
     perSecond(amountDuring(values, bucketUs, load, end), load);
   const counted = (nodes: readonly string[], choices: typeof REQUEST_COUNTERS): readonly number[] | undefined => {
@@ -144,9 +132,7 @@ function throughputMeter(
     if (nodes.some((node) => (jobs.get(node) ?? 0) > 0))
       return nodes.map((node) => perSecond(jobs.get(node) ?? 0, load));
     if (traffic === undefined) return counted(nodes, FALLBACK_COUNTERS);
-    // Calls between the instances are replication, not load.
-    const own = new Set(nodes);
-    const links = nodes.map((node) => (incoming.get(node) ?? []).filter(({ from }) => !own.has(from)));
+    const links = incomingLinks(result, nodes);
     const isCalled = links.some((some) => some.some(({ calls }) => calls !== undefined));
     if (!isCalled) return counted(nodes, FALLBACK_COUNTERS);
     const started = counted(nodes, [['cpu.jobs']]);

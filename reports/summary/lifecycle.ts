@@ -3,22 +3,42 @@ import { sum } from '../../sim/base/collections.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { greatest, type NamedGauge, type NodeMetrics } from './node-metrics.ts';
 import type { LoadedRun } from './resources.ts';
-import type { ComponentSummary, InstanceCount, KillSummary, RolloutSummary } from './summary-data.ts';
+import type { ComponentSummary, IdleAutoscaler, InstanceCount, KillSummary, RolloutSummary } from './summary-data.ts';
 
 export function lifecycleOf(
   nodes: readonly string[],
   controllers: readonly string[],
   run: LoadedRun,
-): Pick<ComponentSummary, 'kills' | 'readinessFailures' | 'scaling' | 'peakInstances'> {
+): Pick<ComponentSummary, 'kills' | 'readinessFailures' | 'scaling' | 'peakInstances' | 'idleAutoscaler'> {
   const kills = killsOf(nodes, controllers, run.metrics);
   const readinessFailures = run.metrics.total(controllers, 'withdrawn');
   const scaling = turningPoints(instanceCounts(nodes, controllers, run));
   const peakInstances = greatest(scaling.map(({ instances }) => instances));
+  const idleAutoscaler = idleAutoscalerOf(controllers, scaling, run.metrics);
   return {
+    ...(idleAutoscaler && { idleAutoscaler }),
     ...(kills === undefined ? {} : { kills }),
     ...(readinessFailures === 0 ? {} : { readinessFailures }),
     ...(scaling.length < 2 ? {} : { scaling }),
     ...(peakInstances > 0 && peakInstances < nodes.length ? { peakInstances } : {}),
+  };
+}
+
+function idleAutoscalerOf(
+  [controller = '']: readonly string[],
+  scaling: readonly InstanceCount[],
+  metrics: NodeMetrics,
+): IdleAutoscaler | undefined {
+  const peakOf = (name: string): number | undefined => metrics.gauge(controller, `autoscale.${name}`)?.max;
+  const max = peakOf('max');
+  if (max === undefined || metrics.total([controller], 'scaled') > 0) return undefined;
+  return {
+    isAtMaximum: (scaling[0]?.instances ?? 0) >= max,
+    metrics: (['cpu', 'load'] as const).flatMap((metric) => {
+      const peak = peakOf(metric);
+      const target = peakOf(`${metric}Target`);
+      return peak === undefined || target === undefined ? [] : { metric, peak, target };
+    }),
   };
 }
 

@@ -60,8 +60,10 @@ export class NodeMetrics {
   /** Returns the attempts per call of the nodes' retried calls, or undefined if they count none. */
   attemptsPerCall(nodes: readonly string[]): number | undefined {
     const byClients = this.total(nodes, 'attempts') - this.total(nodes, 'retries');
-    const calls = byClients > 0 ? byClients : this.total(nodes, 'retry.calls') || this.total(nodes, 'forwarded');
-    return calls > 0 ? 1 + this.total(nodes, 'retries', 'retried', 'retry.retries') / calls : undefined;
+    // A call that repeats an update after a conflict is not a new one.
+    const byPolicies = this.total(nodes, 'retry.calls') - this.total(nodes, 'retry.conflicts');
+    const calls = [byClients, byPolicies, this.total(nodes, 'forwarded')].find((count) => count > 0);
+    return calls && 1 + this.total(nodes, 'retries', 'retried', 'retry.retries', 'retry.conflicts') / calls;
   }
 }
 

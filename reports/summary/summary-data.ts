@@ -116,6 +116,8 @@ export interface InstanceSummary {
   readonly node: string;
   /** Absent if the node does not count its requests and the run did not count traffic. */
   readonly throughputPerSecond?: number;
+  /** Its fraction of the component's requests, including failed ones, or of its jobs. Absent for a single instance. */
+  readonly share?: number;
   readonly resources: readonly ResourceUsage[];
   readonly meanQueueLength: number;
 }
@@ -131,6 +133,14 @@ export interface KillSummary {
 export interface InstanceCount {
   readonly atUs: Micros;
   readonly instances: number;
+}
+
+/** An autoscaler that never added an instance. */
+export interface IdleAutoscaler {
+  /** Whether the component had its maximum number of instances from the start. */
+  readonly isAtMaximum: boolean;
+  /** Each metric of one instance, with its highest value at an evaluation. Empty if the run had no evaluation. */
+  readonly metrics: readonly { readonly metric: 'cpu' | 'load'; readonly peak: number; readonly target: number }[];
 }
 
 /** The times have the resolution of the traffic statistics. */
@@ -158,6 +168,7 @@ export interface ComponentSummary {
   /** The instance with the highest utilisation of `resource`, if there are several instances. */
   readonly busiest?: { readonly node: string; readonly utilisation: number };
   readonly queue?: QueueSummary;
+  /** The fraction of lookups that were hits. A lookup that the cache did not answer is a miss. */
   readonly cacheHitRate?: number;
   /** Retry amplification of the outgoing calls that may be retried. */
   readonly attemptsPerCall?: number;
@@ -179,6 +190,9 @@ export interface ComponentSummary {
   readonly scaling?: readonly InstanceCount[];
   /** The highest number of instances that ran at once. Absent unless some of `instances` replaced others. */
   readonly peakInstances?: number;
+  readonly idleAutoscaler?: IdleAutoscaler;
+  /** Set if the `share` of its instances is far from even. */
+  readonly isUneven?: true;
   /** The outcome of a rollout that has started. Absent if the run did not count traffic. */
   readonly rollout?: RolloutSummary;
 }

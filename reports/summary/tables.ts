@@ -14,6 +14,7 @@ import type {
   ClientSummary,
   ComponentSummary,
   EndpointSummary,
+  IdleAutoscaler,
   KillSummary,
   OutcomeCounts,
   ResourceUsage,
@@ -232,11 +233,20 @@ export function componentTable({ components }: RunSummary): SummaryTable {
     'attempts',
   ];
   return table(header, rows, [
-    ...shown.flatMap(componentNotes),
+    ...shown.flatMap((one) => [...imbalanceNotes(one), ...componentNotes(one)]),
     ...shown.flatMap((store) => poolNotes(store, components)),
     ...components.flatMap(lifecycleNotes),
     ...omitted(measured.length - shown.length),
   ]);
+}
+
+/** Names the instances with the largest and the smallest share, if the shares are far from even. */
+export function imbalanceNotes({ name, instances, isUneven, jobs }: ComponentSummary): readonly string[] {
+  if (isUneven !== true) return [];
+  const sorted = instances.toSorted((a, b) => (b.share ?? 0) - (a.share ?? 0));
+  const [most, least] = [sorted[0], sorted.at(-1)].map((one) => `${one?.node} gets ${busy(one?.share ?? 0)}`);
+  const items = jobs === undefined ? 'requests' : 'jobs';
+  return [`${name}: ${most} of the ${items}, and ${least}; an even share is ${busy(1 / instances.length)}`];
 }
 
 function componentNotes({
@@ -256,12 +266,12 @@ function componentNotes({
     const bound = role === 'server' && rejected.limit === QUEUE_LIMIT ? 'at least ' : '';
     notes.push(`${bound}${counted(rejected.count, 'request')} rejected by its ${rejected.limit}`);
   }
-  if (jobs !== undefined)
-    notes.push(
-      `${counted(jobs.total, 'background job')}${jobs.ok < jobs.total ? `: ${outcomeText(jobs)}` : ', all ok'}`,
-    );
+  const isStuck = exceeded > 0 && exceeded >= (jobs?.total ?? 0) && (queue?.waitingAtEnd ?? 0) > 0;
+  if (jobs !== undefined) {
+    const outcome = jobs.ok < jobs.total ? `: ${outcomeText(jobs)}` : isStuck ? ', none committed' : ', all ok';
+    notes.push(counted(jobs.total, 'background job') + outcome);
+  }
   if (exceeded > 0) {
-    const isStuck = exceeded >= (jobs?.total ?? 0) && (queue?.waitingAtEnd ?? 0) > 0;
     const left = `members exceeded max poll interval ${counted(exceeded, 'time')}, and lost their partitions`;
     notes.push(isStuck ? `the group is stuck: ${left}` : left);
   }
@@ -294,7 +304,26 @@ function poolNotes({ name, instances }: ComponentSummary, callers: readonly Comp
 /** These times come from sampled series, so more digits would be misleading. */
 const moment = (us: number): string => `${grouped(Number((us / 1e6).toFixed(1)))} s`;
 
-function lifecycleNotes({ name, kills, readinessFailures, scaling, rollout }: ComponentSummary): readonly string[] {
+/** Says why an autoscaler added nothing, with the field that decided it. */
+function idleAutoscalerText(
+  { isAtMaximum, metrics }: IdleAutoscaler,
+  { resource, consumes }: ComponentSummary,
+): string {
+  if (isAtMaximum) return 'the component starts with its `max` instances';
+  if (metrics.length === 0) return 'it made no evaluation; shorten `every`, or lengthen the run';
+  const loadField = consumes === undefined ? 'concurrency' : 'queue depth';
+  const reasons = metrics.map(({ metric, peak, target }) =>
+    metric === 'cpu'
+      ? `CPU peaked at ${busy(peak)}, and its target \`cpu\` is ${busy(target)}`
+      : `the load of an instance peaked at ${number(peak)}, and its target \`${loadField}\` is ${number(target)}`,
+  );
+  const missesLimit = resource !== undefined && resource !== 'cpu' && metrics.every(({ metric }) => metric === 'cpu');
+  if (missesLimit) reasons.push(`a \`concurrency\` target would also see its ${resource}`);
+  return reasons.join('; ');
+}
+
+function lifecycleNotes(component: ComponentSummary): readonly string[] {
+  const { name, kills, readinessFailures, scaling, rollout, idleAutoscaler } = component;
   const steps = scaling?.map(({ atUs, instances }, i) =>
     i === 0 ? counted(instances, 'instance') : `${grouped(instances)} at ${moment(atUs)}`,
   );
@@ -304,6 +333,7 @@ function lifecycleNotes({ name, kills, readinessFailures, scaling, rollout }: Co
       ? []
       : [`a failed readiness probe took an instance out of service ${counted(readinessFailures, 'time')}`]),
     ...(steps === undefined ? [] : [steps.join(' → ')]),
+    ...(idleAutoscaler ? [`the autoscaler added no instance: ${idleAutoscalerText(idleAutoscaler, component)}`] : []),
     ...(rollout === undefined ? [] : [rolloutText(rollout)]),
   ].map((note) => `${name}: ${note}`);
 }

@@ -127,6 +127,9 @@ const sideOf = (picker: Markup): Markup =>
       <div id="warnings"></div>
       <div id="hunt">
         <button type="button" id="search">Find what breaks it</button>
+        <button type="button" id="find-remedies" hidden>Find what would help</button>
+        <div id="remedies"></div>
+        <p id="remedies-status" class="quiet" role="status"></p>
         <div id="found" role="status"></div>
       </div>
     </section>

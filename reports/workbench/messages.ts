@@ -9,6 +9,7 @@ import type { ChartReference, Panel } from '../dashboard/panels.ts';
 import type { Series } from '../base/time-bins.ts';
 import type { MapData } from '../map/map-data.ts';
 import type { SummaryTable } from '../summary/tables.ts';
+import type { Edit } from './write-fault.ts';
 
 export interface Document {
   /** The file name, such as `shop.yaml`. */
@@ -34,6 +35,7 @@ export const anchorOf = ({ folder, name }: ListedDocument): string =>
 export type WorkerRequest =
   | { readonly kind: 'schema' }
   | { readonly kind: 'run'; readonly document: NamedDocument }
+  | { readonly kind: 'remedies'; readonly document: NamedDocument }
   /** Replaces the design's faults with random ones until a check is violated, and then shrinks them. */
   | { readonly kind: 'hunt'; readonly document: NamedDocument; readonly runs: number };
 
@@ -89,6 +91,8 @@ export interface Outcome {
   readonly warnings: readonly string[];
   /** One sentence for each client group that read stale values. */
   readonly staleReads: readonly string[];
+  /** The components whose instances get very different shares of the requests, each with a sentence. */
+  readonly imbalances: readonly { readonly component: string; readonly text: string }[];
   /** The clients with their endpoints, and the ledger, as the terminal shows them. */
   readonly tables: readonly SummaryTable[];
   readonly isExpected: boolean;
@@ -116,6 +120,14 @@ export interface FoundFault {
   readonly at: Micros;
   readonly for: Micros;
   readonly by?: string;
+}
+
+/** A change under which the checks held. */
+export interface ShownRemedy {
+  readonly option: string;
+  readonly details: readonly string[];
+  /** The edit that applies it. Undefined if the text has no single place for it. */
+  readonly edit: Edit | undefined;
 }
 
 export type WorkerMessage =
@@ -151,6 +163,13 @@ export type WorkerMessage =
         readonly promise: string;
         readonly measured: string;
       };
+    }
+  | {
+      readonly kind: 'remedies';
+      readonly remedies: readonly ShownRemedy[];
+      readonly runs: number;
+      /** The sentences on what was tried. Only the last message has them. */
+      readonly trials?: readonly string[];
     }
   /** The last message for this request. */
   | { readonly kind: 'done' };

@@ -43,7 +43,7 @@ export class TimePane {
     const { end } = outcome.map;
     const others = outcomes.toSpliced(variant, 1);
     if (this.#drawn?.outcomes !== outcomes || this.#drawn.variant !== variant || this.#drawn.leading !== leading)
-      this.#dashboard.show(outcome.dashboard, others, firstChart(leading, others));
+      this.#dashboard.show(outcome.dashboard, others, firstChart(outcome, leading, others));
     this.#drawn = { outcomes, variant, leading };
     this.#dashboard.setTime(at);
     this.#end = end;

@@ -4,7 +4,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import { peakOf, zeros } from '../base/time-bins.ts';
 import { linearAxis } from '../dashboard/axes.ts';
-import { variantLine, type FirstChart, type Line } from '../dashboard/panels.ts';
+import { SHARE_PANEL, variantLine, type FirstChart, type Line } from '../dashboard/panels.ts';
 import { MARKS, verdictText } from './checks-table.ts';
 import { clock, listed } from './format.ts';
 import type { CheckResult, Outcome, PlottedChart } from './messages.ts';
@@ -65,8 +65,16 @@ function variantLines(
   });
 }
 
-export function firstChart(leading: CheckResult | undefined, others: readonly Outcome[]): FirstChart | undefined {
-  if (leading?.status !== 'violated') return undefined;
+/** Returns the chart of the violated check, or else the shares of a component that is uneven in any variant. */
+export function firstChart(
+  outcome: Outcome,
+  leading: CheckResult | undefined,
+  others: readonly Outcome[],
+): FirstChart | undefined {
+  if (leading?.status !== 'violated') {
+    const [uneven] = [outcome, ...others].flatMap(({ imbalances }) => imbalances);
+    return uneven && { title: SHARE_PANEL, subject: uneven.component };
+  }
   const { check, chart } = leading;
   if (chart === undefined || !('values' in chart)) return chart;
   const { title, remark, unit, name, values, limits } = chart;

@@ -7,6 +7,7 @@ import type { MapData } from '../map/map-data.ts';
 import { Editor, type Lines } from './editor/editor.ts';
 import { setHtml, setText, byId } from './elements.ts';
 import { FieldsPane } from './fields-pane.ts';
+import { RemediesPane } from './remedies-pane.ts';
 import { RunStatus } from './run-status.ts';
 import { SearchPane } from './search-pane.ts';
 import { faultDurationFor, MapStage, type MapSelection } from './map-stage.ts';
@@ -71,6 +72,10 @@ export class Workbench {
       if (this.#shown === undefined || first === undefined) return;
       this.#write(withFinding(this.#shown.text, this.#shown.design, faults, seed), first.at + first.for / 2);
     },
+  });
+  readonly #remedies = new RemediesPane({
+    document: () => (this.#isFresh ? this.#document : undefined),
+    apply: (edit) => this.#write(edit, this.#at),
   });
   readonly #fields = new FieldsPane((control, value) => {
     const edit = withField(this.#editor.text, control, value);
@@ -144,6 +149,7 @@ export class Workbench {
   #edited(): void {
     this.#cancel();
     this.#hunt.clear();
+    this.#remedies.clear();
     this.#waiting = setTimeout(() => this.#run(), PAUSE);
   }
 
@@ -165,6 +171,7 @@ export class Workbench {
 
   #run(): void {
     this.#cancel();
+    this.#remedies.clear();
     const began = performance.now();
     const document = this.#document;
     let next: Shown | undefined;
@@ -229,6 +236,7 @@ export class Workbench {
   #show(shown: Shown): void {
     const [first] = shown.outcomes;
     if (this.#shown === undefined && first !== undefined) this.#at = openingTime(first, shown.design);
+    this.#remedies.offer(first?.promises.some(({ status }) => status !== 'held') === true);
     this.#shown = shown;
     this.#sketch = undefined;
     document.body.classList.remove('stale', 'no-result');
@@ -281,7 +289,7 @@ export class Workbench {
     setText(byId('struck'), story.struck);
     setText(byId('fare'), story.fare);
     setText(byId('why'), story.why);
-    setText(byId('stale-reads'), outcome.staleReads.join('; '));
+    setText(byId('stale-reads'), [...outcome.staleReads, ...outcome.imbalances.map((one) => one.text)].join('. '));
     byId('now').className = `is-${story.tone}`;
     setHtml(byId('variants'), variantsMarkup(outcomes, variant, variants, fixError).text);
     setHtml(byId('promises'), checksMarkup(outcomes, variant, design, text).text);

@@ -13,7 +13,7 @@ import type { Operation } from '../history/operation.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
-import { firstErrorOf, percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
+import { firstErrorOf, percentText, reaches } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
 import {
   SloWindows,
@@ -25,6 +25,7 @@ import {
 } from './core/slo-windows.ts';
 import type { Measurement, Verdict } from './core/verdict.ts';
 import { inSteadyState } from './steady-state/in-steady-state.ts';
+import { SloBreach } from './core/slo-breach.ts';
 import { SloCourse } from './core/slo-course.ts';
 
 /** The options of `availabilitySlo`. */
@@ -145,7 +146,7 @@ class Outcomes {
   ok = 0;
   failed = 0;
   slowest: Micros = 0;
-  readonly firstFailed: Operation[] = [];
+  readonly breach: SloBreach<Operation>;
   /** How long each request without an outcome has waited, if that exceeds `MIN_HANG`. */
   readonly waits: { readonly from: Micros; readonly waited: Micros }[] = [];
   readonly windows: SloWindows | undefined;
@@ -155,6 +156,7 @@ class Outcomes {
   constructor({ end, steadyState }: RunView, window: Micros | undefined) {
     this.course = steadyState && new SloCourse(end);
     this.windows = window === undefined ? undefined : new SloWindows(window);
+    this.breach = new SloBreach(end);
     this.end = end;
   }
 
@@ -162,18 +164,20 @@ class Outcomes {
     const from = latencyStart(request);
     const waited = Math.min(request.completedAt, this.end) - from;
     this.course?.addRequest(request, from, request.outcome === 'fail' || request.outcome === 'info');
-    if (request.outcome !== 'pending') this.windows?.add(from, request.outcome !== 'ok', request);
+    if (request.outcome !== 'pending') {
+      this.windows?.add(from, request.outcome !== 'ok', request);
+      this.breach.add(from, request.outcome === 'ok' ? undefined : request);
+    }
     if (request.outcome === 'ok') {
       this.ok++;
       if (waited > this.slowest) this.slowest = waited;
-    } else if (request.outcome !== 'pending') {
-      if (this.failed++ < WITNESS_SIZE) this.firstFailed.push(request);
-    } else if (waited > MIN_HANG) this.waits.push({ from, waited });
+    } else if (request.outcome !== 'pending') this.failed++;
+    else if (waited > MIN_HANG) this.waits.push({ from, waited });
   }
 }
 
 /** Counts the requests that failed, hung or were never sent: in the worst window, or else in the whole run. */
-function countErrors({ sink, requests = [] }: Folded<Outcomes>, view: RunView): SloCounts {
+function countErrors({ sink, requests = [] }: Folded<Outcomes>, budget: number, view: RunView): SloCounts {
   const limit = Math.max(MIN_HANG, 2 * sink.slowest);
   let unanswered = 0;
   const addWait = (from: Micros, waited: Micros): void => {
@@ -186,7 +190,8 @@ function countErrors({ sink, requests = [] }: Folded<Outcomes>, view: RunView): 
     for (let i = 0; i < count; i++) addWait(first + i * every, until - (first + i * every));
   const text = unanswered === 0 ? '' : ` (${unanswered} got no response or were never sent)`;
   const bad = sink.failed + unanswered;
-  const whole = { total: sink.ok + bad, bad, failed: sink.failed, examples: sink.firstFailed, from: view.end, text };
+  const examples = sink.breach.firstMisses(budget);
+  const whole = { total: sink.ok + bad, bad, failed: sink.failed, examples, from: view.end, text };
   return sink.windows?.worst() ?? whole;
 }
 
@@ -194,9 +199,10 @@ function evaluate(objective: Objective, folded: Folded<Outcomes>, view: RunView)
   const { name, metric, comparison, threshold, exclusive, goal, window } = objective;
   const problem = windowProblem(window, view.end);
   if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
-  const { bad: errors, total, examples, from, text } = countErrors(folded, view);
-  if (total === 0) return { ...notEvaluated({ name, kind: 'slo' }, 'no request had an outcome'), irrelevant: true };
   const isAvailability = comparison === '>=';
+  const budget = isAvailability ? 1 - threshold : threshold;
+  const { bad: errors, total, examples, from, text } = countErrors(folded, budget, view);
+  if (total === 0) return { ...notEvaluated({ name, kind: 'slo' }, 'no request had an outcome'), irrelevant: true };
   const value = (isAvailability ? total - errors : errors) / total;
   const measured = {
     metric,
@@ -210,9 +216,7 @@ function evaluate(objective: Objective, folded: Folded<Outcomes>, view: RunView)
   const message = `${percentText(value)} of ${total} ${view.measures ?? 'requests'} ${isAvailability ? 'succeeded' : 'failed'}${text}`;
   const base = { check: name, kind: 'slo', measured } as const;
   if (isAvailability ? reaches(value, threshold, exclusive) : reaches(threshold, value, exclusive))
-    return inSteadyState(view, { ...base, status: 'held', message }, folded.sink.course, {
-      budget: isAvailability ? 1 - threshold : threshold,
-    });
+    return inSteadyState(view, { ...base, status: 'held', message }, folded.sink.course, { budget });
   const sentence = `${message}; the SLO is ${goal}${windowText(window)}`;
   view.cite?.(examples);
   const witness = {

@@ -14,7 +14,7 @@ import { latencyStart } from '../metrics/latency-start.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
-import { firstErrorOf, percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
+import { firstErrorOf, percentText, reaches } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
 import {
   SloWindows,
@@ -26,6 +26,7 @@ import {
 } from './core/slo-windows.ts';
 import type { Verdict } from './core/verdict.ts';
 import { inSteadyState } from './steady-state/in-steady-state.ts';
+import { SloBreach } from './core/slo-breach.ts';
 import { SloCourse } from './core/slo-course.ts';
 
 /** The default title of the latency check. Pass it to `violates` to expect a violation. */
@@ -102,7 +103,7 @@ class LateRequests {
   late = 0;
   /** The late requests that ended with an error. */
   failed = 0;
-  readonly firstLate: Operation[] = [];
+  readonly breach: SloBreach<Operation>;
   /** Returns whether a request that starts at this time counts. */
   readonly isDue: (from: Micros) => boolean;
   private readonly isExcused: (from: Micros) => boolean;
@@ -111,6 +112,7 @@ class LateRequests {
   constructor({ within, window }: Target, isExcused: (from: Micros) => boolean, { end, steadyState }: RunView) {
     this.course = steadyState && new SloCourse(end);
     this.windows = window === undefined ? undefined : new SloWindows(window);
+    this.breach = new SloBreach(end);
     this.within = within;
     this.isExcused = isExcused;
     this.isDue = (from) => from + within <= end && !isExcused(from);
@@ -125,15 +127,21 @@ class LateRequests {
     // A call that its caller cancelled early, such as the loser of a hedge, might still have been in time.
     if (!this.isDue(from) || (isInTime && request.outcome === 'pending')) return;
     this.due++;
-    this.windows?.add(from, !isInTime || request.outcome !== 'ok', request);
-    if (isInTime && request.outcome === 'ok') return;
+    const isLate = !isInTime || request.outcome !== 'ok';
+    this.windows?.add(from, isLate, request);
+    this.breach.add(from, isLate ? request : undefined);
+    if (!isLate) return;
     if (request.outcome !== 'ok' && request.outcome !== 'pending') this.failed++;
-    if (this.late++ < WITNESS_SIZE) this.firstLate.push(request);
+    this.late++;
   }
 }
 
 /** Counts the requests that were late or never sent: in the worst window, or else in the whole run. */
-function countLate({ sink, requests: kept = [] }: Folded<LateRequests>, within: Micros, view: RunView): SloCounts {
+function countLate(
+  { sink, requests: kept = [] }: Folded<LateRequests>,
+  { within, share }: Target,
+  view: RunView,
+): SloCounts {
   let missing = 0;
   for (const { first, every, count } of view.neverBegun(within, kept))
     for (let i = 0; i < count; i++) {
@@ -142,15 +150,17 @@ function countLate({ sink, requests: kept = [] }: Folded<LateRequests>, within: 
       sink.windows?.add(first + i * every, true);
     }
   const text = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
-  const { due, late, failed, firstLate: examples } = sink;
+  const { due, late, failed } = sink;
+  const examples = sink.breach.firstMisses(1 - share);
   return sink.windows?.worst() ?? { total: due + missing, bad: late + missing, failed, examples, from: view.end, text };
 }
 
-function evaluate({ name, within, share, window }: Target, folded: Folded<LateRequests>, view: RunView): Verdict {
+function evaluate(target: Target, folded: Folded<LateRequests>, view: RunView): Verdict {
+  const { name, within, share, window } = target;
   const base = { check: name, kind: 'slo' } as const;
   const problem = windowProblem(window, view.end);
   if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
-  const { total: requests, bad: late, failed, examples, from, text } = countLate(folded, within, view);
+  const { total: requests, bad: late, failed, examples, from, text } = countLate(folded, target, view);
   if (requests === 0)
     return { ...notEvaluated({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
   const reached = (requests - late) / requests;

@@ -37,6 +37,12 @@ const NOT_SCRAPED: ReadonlySet<string> = new Set([
   'queue limit.size',
   'retry.calls',
   'retry.retries',
+  'retry.conflicts',
+  'autoscale.cpu',
+  'autoscale.cpuTarget',
+  'autoscale.load',
+  'autoscale.loadTarget',
+  'autoscale.max',
 ]);
 
 const scraped = <T extends LabelledName>(measures: ReadonlyMap<string, T>): T[] =>

@@ -375,6 +375,20 @@ faults: [{ crash: bank, at: 3s, for: 3s }]`;
     await close();
   });
 
+  test('an uneven backend is on the first screen, and an applied remedy makes the checks hold', async () => {
+    const text = readFileSync('test/fixtures/designs/fast-failing-backend.yaml', 'utf8').replace('100/s', '30/s');
+    const { page, complaints, close } = await visit(browser(), urlOf('remedies', text.replace(' | round robin', '')));
+    const note = page.locator('#stale-reads', { hasText: 'api.1' });
+    expect((await note.boundingBox()).y).toBeLessThan(page.viewportSize().height);
+    await page.locator('#find-remedies').click();
+    await page.locator('#remedies [data-apply]').first().click({ timeout: 60_000 });
+    await page.locator('#find-remedies').waitFor({ state: 'hidden' });
+    expect(await page.locator('#verdict').innerText()).toMatch(/held/);
+    expect(await textOf(page)).toContain('outlier detection: { always eject one: yes }');
+    expect(complaints).toEqual([]);
+    await close();
+  });
+
   test('the controls of a component edit the YAML from the keyboard, and stale reads appear', async () => {
     const text = `${header}  users: { type: clients, rate: 60/s, reads: 100%, keys: 2, calls: db } # hot keys
   db: { type: kv store, replicas: "2, async", replication lag: 1s, read from: replicas }`;

@@ -102,6 +102,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'sim/check/consistency/older-reads.ts',
     'sim/check/consistency/replica-faults.ts',
     'sim/check/invariants/overtaken-message.ts',
+    'sim/check/core/slo-breach.ts',
     'sim/check/core/slo-course.ts',
     'sim/check/core/slo-windows.ts',
     'sim/faults/core/reach.ts',

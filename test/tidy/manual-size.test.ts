@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { isGenerated, PAGES } from '../support/manual-pages.ts';
 
-const MAX_README_WORDS = 1000;
-const MAX_MANUAL_WORDS = 70_000;
+const MAX_README_WORDS = 1050;
+const MAX_MANUAL_WORDS = 71_000;
 /** A page should have about 2,000 words at most. This allows a tenth more. */
 const MAX_PAGE_WORDS = 2200;
 

@@ -230,4 +230,6 @@ export interface KeptFinding {
   readonly base: string;
   readonly replayCommand: string;
   readonly retestCommand?: string | undefined;
+  /** For a YAML design, the command that tries changes under the faults of the finding. */
+  readonly remediesCommand?: string | undefined;
 }

@@ -13,11 +13,12 @@ import {
   commandFor,
   nameOnCommandLine,
   replayCommandFor,
+  remediesCommandFor,
   retestCommandFor,
 } from '../../load/command-text.ts';
 import { quoted } from '../../../sim/base/shell-quote.ts';
 import { writeAtomically } from '../../host/files.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
+import { isDesign, type LoadedScenario } from '../../load/load-scenario.ts';
 import { nameIn, type SearchFile } from './search-file.ts';
 import { failureKey, runNameOf, type Failure, type KeptFinding } from '../base/search-task.ts';
 
@@ -81,8 +82,9 @@ export class ResultFiles {
     const path = join(folder, `${base}.${repro === undefined ? 'faults' : 'repro'}.json`);
     this.keep(path, repro ?? schedule, paths);
     if (repro === undefined) return { finding, base, replayCommand: runCommand(finding, path, this.one, file) };
+    const remediesCommand = this.one && isDesign(this.one) ? remediesCommandFor(this.one, path) : undefined;
     const retestCommand = this.one && retestCommandFor(this.one, path);
-    return { finding, base, replayCommand: replayCommandFor(path), retestCommand };
+    return { finding, base, replayCommand: replayCommandFor(path), retestCommand, remediesCommand };
   }
 
   /** Writes the first repro of these findings as the one that `orrery replay` takes by default. */

@@ -114,7 +114,7 @@ export async function publish(
   const examples = new Set(failureGroups(file.findings).map(({ example }) => example));
   const findings: FindingEntry[] = [];
   for (const own of kept) {
-    const { finding, replayCommand, retestCommand } = own;
+    const { finding, replayCommand, retestCommand, remediesCommand } = own;
     const written = examples.has(finding)
       ? (earlyReportOf(own, files) ?? (warm && (await reportOnWorker(own, where, warm))))
       : { finding, replayCommand };
@@ -123,6 +123,7 @@ export async function publish(
       ...(written ?? (await inOwnTurn(() => withPage(own, where)))),
       ...formatOf(one),
       retestCommand,
+      remediesCommand,
       triggerCommands,
     });
   }

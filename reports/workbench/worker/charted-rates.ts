@@ -5,7 +5,7 @@ import { totalsPerBin } from '../../base/time-bins.ts';
 import type { DashboardData } from '../../dashboard/dashboard-data.ts';
 import { isRequest } from '../../dashboard/incoming-calls.ts';
 import type { ComponentNodes } from '../../map/boxes.ts';
-import type { MapLink } from '../../map/links.ts';
+import type { LinkBranch, MapLink } from '../../map/links.ts';
 import type { MapData } from '../../map/map-data.ts';
 
 const countsOf = (intervals: readonly Durations[]): readonly number[] =>
@@ -40,18 +40,20 @@ export function withChartedRates(
       return { ...link, bins, sent: rebinned(sent), ended: rebinned(ended), bad: rebinned(bad) };
     const requests =
       calls.get(`${from} ${to}`)?.filter(({ message }) => isRequest(message, boxes[to]?.role ?? '')) ?? [];
-    const total = (lists: (one: LinkLatency) => readonly (readonly number[])[]): readonly number[] =>
-      totalsPerBin(
-        bins,
-        requests.flatMap(lists).map((values) => ({ bucketUs: latency.every, values })),
-      );
-    return {
-      ...link,
-      bins,
-      sent: total(({ started }) => [started]),
-      ended: total(({ succeeded, failed }) => [countsOf(succeeded), countsOf(failed)]),
-      bad: total(({ failed }) => [countsOf(failed)]),
+    const timed = (some: readonly LinkLatency[]): Omit<LinkBranch, 'id'> => {
+      const total = (lists: (one: LinkLatency) => readonly (readonly number[])[]): readonly number[] =>
+        totalsPerBin(
+          bins,
+          some.flatMap(lists).map((values) => ({ bucketUs: latency.every, values })),
+        );
+      return {
+        sent: total(({ started }) => [started]),
+        ended: total(({ succeeded, failed }) => [countsOf(succeeded), countsOf(failed)]),
+        bad: total(({ failed }) => [countsOf(failed)]),
+      };
     };
+    const branches = link.branches?.map(({ id }) => ({ id, ...timed(requests.filter((one) => one.to === id)) }));
+    return { ...link, bins, ...timed(requests), ...(branches && { branches }) };
   });
   return { ...map, parts, links };
 }

@@ -9,6 +9,7 @@ import { ConfigError } from '../../../sim/index.ts';
 import { headerOf } from '../design-header.ts';
 import type { WorkerRequest, WorkerMessage } from '../messages.ts';
 import { controlsOf } from './controls.ts';
+import { searchRemedies } from './remedies.ts';
 import { sketchOf } from './sketch.ts';
 import { searchFaults } from './search.ts';
 import { outcomeOf } from './observe.ts';
@@ -31,6 +32,7 @@ export function handleRequest(request: WorkerRequest, respond: Respond): void {
     if (problems.length > 0) return;
     if (own.length > 0) throw new Error(`custom components run only on the command line: ${own.join(', ')}`);
     if (request.kind === 'hunt') searchFaults(scenarioOf(design), request.runs, respond);
+    else if (request.kind === 'remedies') searchRemedies(text, design, respond);
     else runChoices(design, choices, respond);
   } catch (error) {
     respond({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });

@@ -4,7 +4,7 @@ import { failingClasses } from '../../map/failing-classes.ts';
 import { codedWarnings } from '../../model/run-outline.ts';
 import { warningText } from '../../model/warning-sections.ts';
 import { ledgerTable } from '../../summary/ledger-table.ts';
-import { clientTable, stalenessNote } from '../../summary/tables.ts';
+import { clientTable, imbalanceNotes, stalenessNote } from '../../summary/tables.ts';
 import { summariseLoad } from '../../summary/run-summary.ts';
 import { violationTime } from '../../../explain/facts/violation-time.ts';
 import { totalsPerBin } from '../../base/time-bins.ts';
@@ -47,6 +47,7 @@ export function outcomeOf(scenario: Scenario, { title, params }: Choice, report:
     promises: checksOf(result, dashboard),
     warnings: codedWarnings(runWarnings(result)).map(warningText),
     staleReads: (result.staleness ?? []).filter(({ unit }) => unit === 'reads').map(stalenessNote),
+    imbalances: summary.components.flatMap((one) => imbalanceNotes(one).map((text) => ({ component: one.name, text }))),
     tables: [clientTable(summary), ledgerTable(summary)],
     isExpected: result.expectation.met,
   };

@@ -82,7 +82,11 @@ export function rateLimitInvariants<S>(options: RateLimitOptions<S>): readonly C
     ...options,
     begin: (view, breaches) => new LimitReading(options, view, breaches),
     properties: [
-      { name: WITHIN, promise: `at most ${text} is admitted`, held: ({ admitted }) => `${admitted} admitted` },
+      {
+        name: WITHIN,
+        promise: `at most ${text} is admitted`,
+        held: ({ admitted, peak }) => `${admitted} admitted${peak === 0 ? '' : `, at most ${peak} in one window`}`,
+      },
       {
         name: FAIR,
         promise: 'a request is rejected only if admitting it would exceed the limit',
@@ -104,6 +108,8 @@ interface Meter {
   admit(at: Micros): { readonly since: Micros; readonly count: number } | undefined;
   /** Returns whether another admission at `at` would exceed the bound. */
   isFull(at: Micros): boolean;
+  /** For a window, the most admissions in any one so far, up to the limit. */
+  readonly peak?: () => number;
 }
 
 /** Creates a sliding-window meter, which keeps the times of the last `limit` admissions in a ring buffer. */
@@ -112,10 +118,14 @@ function slidingWindow(limit: number, window: Micros): Meter {
   const size = Math.max(1, Math.floor(limit));
   const ring: Micros[] = [];
   let next = 0;
+  let peak = 0;
   return {
+    peak: () => peak,
     admit(at) {
       const since = ring[next];
       ring[next] = at;
+      // One admission raises the peak by at most one.
+      if (peak < size && at - (ring[(next + size - peak) % size] ?? -Infinity) < window) peak++;
       next = (next + 1) % size;
       return since === undefined || at - since >= window ? undefined : { since, count: size + 1 };
     },
@@ -170,6 +180,11 @@ class LimitReading<S> extends InvariantObserver<RateLimitOptions<S>> {
   refused = 0;
   showsRefusals = false;
   private readonly followed = new Map<string, Followed>();
+
+  /** The most admissions in one window, or 0 if the bound is a rate. */
+  get peak(): number {
+    return [...this.followed.values()].reduce((most, { meter }) => Math.max(most, meter.peak?.() ?? 0), 0);
+  }
 
   handled(node: NodeView): void {
     if (!isRunning(node)) return;

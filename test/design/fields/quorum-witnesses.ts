@@ -18,7 +18,7 @@ export const QUORUM_WITNESSES: Witnesses = {
   conflicts: ['last write wins, version vectors'],
   'virtual nodes': ['1, 64', RING],
   'hinted handoff': [SWITCH, OUTAGE],
-  'hint window': ['10ms, 1h', HINTED, OUTAGE],
+  'hint window': ['10ms, 1h', HINTED, fault('kill: it.1')],
   'handoff interval': ['50ms, 1h', HINTED, OUTAGE],
   'speculative retry': ['always, never', SLOW],
   'commit log sync': ['batch, periodic'],

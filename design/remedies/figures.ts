@@ -1,0 +1,126 @@
+/** Runs one trial of a change, and reduces its result to the figures by which changes are compared. */
+import { groupBy, sum } from '../../sim/base/collections.ts';
+import { isAboutWork } from '../../sim/base/warning.ts';
+import { clientNodeOf, ConfigError, latencyStart, run, SimulationError, userRequests } from '../../sim/internal.ts';
+import type { Fault, Operation, RequestOutcome, RunResult, Scenario, Verdict } from '../../sim/internal.ts';
+import type { Values } from '../core/design.ts';
+
+export interface Trial {
+  readonly seed: string;
+  readonly params: Values;
+  /** Faults that replace those of the design. */
+  readonly faults?: readonly Fault[] | undefined;
+  /** A run with more events is given up. */
+  readonly maxEvents?: number;
+}
+
+export interface Figures extends RequestOutcome {
+  readonly digest: string;
+  readonly events: number;
+  readonly verdicts: readonly Pick<Verdict, 'check' | 'kind' | 'type' | 'status'>[];
+  /** The nodes and components that the violations, the faults and the queues point to. */
+  readonly suspects: readonly string[];
+  /** The outcome of the requests that ended before the first fault. */
+  readonly calm: RequestOutcome;
+  /** The successful requests of each client group, endpoint and kind of request. */
+  readonly completedBy: Readonly<Record<string, number>>;
+  /** The requests per second that each node served. */
+  readonly rates: Readonly<Record<string, number>>;
+  /** The sums of the ledger, and the number of stale reads. */
+  readonly work: Readonly<Record<'done' | 'lost' | 'repeated' | 'pending' | 'stale', number>>;
+  /** The codes of the warnings about work. */
+  readonly warnings: readonly string[];
+}
+
+const isOk = ({ outcome }: Operation): boolean => outcome === 'ok';
+
+function outcomeOf(requests: readonly Operation[]): RequestOutcome {
+  const latencies = Float64Array.from(requests.filter(isOk), (one) => one.completedAt - latencyStart(one)).sort();
+  const ended = requests.filter(({ outcome }) => outcome !== 'pending').length;
+  return {
+    completed: latencies.length,
+    errorRate: ended === 0 ? 0 : 1 - latencies.length / ended,
+    p99Us: latencies[Math.floor(0.99 * (latencies.length - 1))] ?? 0,
+  };
+}
+
+function suspectsOf({ verdicts, faults, metrics }: RunResult): readonly string[] {
+  const failed = verdicts.filter(({ status }) => status !== 'held');
+  return [
+    ...failed.flatMap(({ components = [], witness }) => [...components, ...(witness?.nodes ?? [])]),
+    ...faults.flatMap(({ nodes }) => nodes),
+    ...metrics.gauges.filter(({ name, mean }) => name.endsWith('.queue') && mean > 1).map(({ scope }) => scope),
+  ];
+}
+
+function figuresOf(result: RunResult): Figures {
+  const { digest, engine, ledger = [], staleness = [], diagnostics = [], metrics } = result;
+  const requests = userRequests(result.operations);
+  const firstFaultAt = result.faults.reduce((first, { at }) => Math.min(first, at), engine.reached);
+  const classes = groupBy(requests.filter(isOk), (one) => [clientNodeOf(one), one.endpoint, one.f].join(' '));
+  const served = metrics.counters.filter(({ name }) => ['served', 'offered', 'done'].includes(name));
+  return {
+    ...outcomeOf(requests),
+    digest,
+    events: engine.events,
+    verdicts: result.verdicts.map(({ check, kind, type, status }) => ({ check, kind, status, ...(type && { type }) })),
+    suspects: [...new Set(suspectsOf(result))],
+    calm: outcomeOf(requests.filter(({ completedAt }) => completedAt < firstFaultAt)),
+    completedBy: Object.fromEntries([...classes].map(([name, own]) => [name, own.length])),
+    rates: Object.fromEntries(served.map(({ scope, value }) => [scope, (value * 1e6) / engine.reached])),
+    work: {
+      done: sum(ledger.map((row) => row.done + row.repeated)),
+      lost: sum(ledger.map((row) => row.lost + row.deadLettered + row.optionalLost)),
+      repeated: sum(ledger.map((row) => row.repeated)),
+      pending: sum(ledger.map((row) => row.pending)),
+      stale: sum(staleness.map(({ unit, count }) => (unit === 'reads' ? count : 0))),
+    },
+    warnings: diagnostics.filter(isAboutWork).map(({ code }) => code),
+  };
+}
+
+/** Returns undefined if the design rejects the parameters, or the run exceeds a limit. */
+export function measure(scenario: Scenario, { seed, params, faults, maxEvents }: Trial): Figures | undefined {
+  try {
+    const limits = maxEvents === undefined ? {} : { limits: { maxEvents } };
+    const result = run(scenario, { seed, params, reruns: false, ...(faults && { faults }), ...limits });
+    return result.engine.events >= (maxEvents ?? Infinity) ? undefined : figuresOf(result);
+  } catch (error) {
+    if (error instanceof ConfigError || error instanceof SimulationError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns whether every check that `original` evaluates held in `changed`. */
+export const holdsAll = (changed: Figures, original: Figures): boolean =>
+  original.verdicts.every(({ check }) => changed.verdicts.some((one) => one.check === check && one.status === 'held'));
+
+/** Fewer requests or messages than this say nothing about a change. */
+const FEW = 20;
+/** The least part of the original's work that must still be done: of all work, and of each class of requests. */
+const ALL_WORK = 0.8;
+const CLASS_WORK = 0.5;
+
+/** Returns whether the checks held only because less happened, or because the change does harm that no check covers. */
+export function hasSideEffects(after: Figures, before: Figures): boolean {
+  const falls = (now: number, earlier: number, share: number): boolean => earlier >= FEW && now < share * earlier;
+  const grows = (key: keyof Figures['work'], slack: number): boolean =>
+    after.work[key] > 1.2 * before.work[key] + slack;
+  // A limiter that admitted too much is meant to reject more.
+  const mustReject = before.verdicts.some(({ type, status }) => type === 'rate limit' && status === 'violated');
+  const doesLess =
+    falls(after.completed, before.completed, ALL_WORK) ||
+    falls(after.work.done, before.work.done, ALL_WORK) ||
+    Object.entries(before.completedBy).some(([name, count]) =>
+      falls(after.completedBy[name] ?? 0, count, CLASS_WORK),
+    ) ||
+    after.calm.errorRate > before.calm.errorRate + 0.01;
+  return (
+    (mustReject ? after.completed === 0 : doesLess) ||
+    grows('lost', 0) ||
+    grows('repeated', 0) ||
+    grows('pending', 5) ||
+    grows('stale', 5) ||
+    after.warnings.some((code) => !before.warnings.includes(code))
+  );
+}

@@ -1,0 +1,179 @@
+/** The search for changes under which the checks of a failed design hold. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from '@jest/globals';
+import { CALL_OPTIONS } from '../../design/framework/calls.ts';
+import { parseDesign, scenarioOf } from '../../design/index.ts';
+import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
+import { withParams } from '../../design/language/overrides.ts';
+import { candidatesOf } from '../../design/remedies/candidates.ts';
+import { hasSideEffects, measure } from '../../design/remedies/figures.ts';
+import { findRemedies } from '../../design/remedies/find-remedies.ts';
+import { DECISIONS } from '../../design/remedies/owners.ts';
+import { longRunOf, withFaultsVaried } from '../../design/remedies/variations.ts';
+import { writeParam } from '../../design/remedies/write-param.ts';
+import { specialValues } from '../../design/core/special-values.ts';
+import { parseValue } from '../../design/core/yaml-tree.ts';
+import { crash, s } from '../../sim/index.ts';
+
+function designOf(text) {
+  const { design, problems } = parseDesign(text, 'design');
+  expect(problems).toEqual([]);
+  return design;
+}
+
+const BASE = { seed: '1', params: {} };
+
+function remediesOf(text) {
+  const design = designOf(text);
+  const scenario = scenarioOf(design);
+  const search = findRemedies(design, BASE);
+  let step = search.next([]);
+  while (!step.done) step = search.next(step.value.trials.map((trial) => measure(scenario, trial)));
+  return step.value;
+}
+
+const optionsOf = (changes) => changes.map(({ param, value }) => `${param}=${value}`);
+
+const DOUBLE_CHARGE = `duration: 6s
+components:
+  users: { type: clients, rate: 10/s, reads: 0%, calls: { bank: { timeout: 300ms, retries: 2 } } }
+  bank: { type: payment service, idempotency keys: ignored }
+faults: [{ link delay: bank -> users, by: 400ms, at: 2s, for: 1s }]
+checks: { payments: charged once }`;
+
+test('every decision is a field of its owner, and its values are valid', () => {
+  const all = [...COMPONENT_TYPES.flatMap(({ fields }) => fields), ...CALL_OPTIONS];
+  const fieldsOf = (scope) =>
+    scope === 'call'
+      ? CALL_OPTIONS
+      : (COMPONENT_TYPES.find(({ name }) => name === scope)?.fields ??
+        all.flatMap(({ name, type }) => (name === scope ? (type.fields ?? []) : [])));
+  const wrong = Object.entries(DECISIONS).flatMap(([scope, decisions]) =>
+    Object.entries(decisions).flatMap(([name, { values = {} }]) => {
+      const field = fieldsOf(scope).find((one) => one.name === name);
+      if (field === undefined) return `${scope}: ${name}`;
+      const isValid = (text) =>
+        specialValues(field).has(text) ||
+        field.type.parse(text.startsWith('{') ? parseValue(text) : text.replace('#', '1')) !== undefined;
+      return Object.keys(values).flatMap((text) => (isValid(text) ? [] : `${scope}: ${name}=${text}`));
+    }),
+  );
+  expect(wrong).toEqual([]);
+});
+
+test('no candidate changes a fact, a fault or an objective, or removes a limit', () => {
+  const design = designOf(`duration: 4s
+components:
+  users: { type: clients, rate: 50/s, calls: gate }
+  gate: { type: rate limiter, rate: 40/s, calls: api }
+  api: { type: server, threads: 2 | unlimited, max queue: 5, service time: 30ms | 1ms, calls: { db: { pool: 2 } } }
+  db: { type: sql database, replicas: 1, replication lag: 200ms }
+faults: [{ slow: db, by: 10x, at: 2s }]
+checks: [availability >= 99%, rate limit: kept]`);
+  const candidates = candidatesOf(design, {}, measure(scenarioOf(design), BASE));
+  const options = optionsOf(candidates);
+  expect(options).toEqual(expect.arrayContaining(['api.threads=8', 'api.db.pool=8', 'api.instances=2']));
+  const forbidden =
+    /^(faults|checks|users\.rate|gate\.rate|users\.gate\.pool)|service-time|replication-lag|=(none|never|unlimited)$/;
+  expect(options.filter((option) => forbidden.test(option))).toEqual([]);
+});
+
+test('a policy that removes a hazard is found, and a timeout that only outlasts the fault is not shown', () => {
+  const { remedies, before } = remediesOf(DOUBLE_CHARGE);
+  expect(optionsOf(remedies)[0]).toBe('bank.idempotency-keys=durable');
+  expect(optionsOf(remedies).filter((option) => option.includes('timeout'))).toEqual([]);
+  expect([remedies[0].after.completed, remedies[0].caveats]).toEqual([before.completed, []]);
+});
+
+test('a duration with a minimum is tried @slow', () => {
+  const { remedies } = remediesOf(readFileSync('test/fixtures/designs/poll-loop.yaml', 'utf8'));
+  expect(optionsOf(remedies)).toEqual(['group.max-poll-interval=20s']);
+});
+
+test('a design that no single change helps lists what was tried, and one that holds tries nothing', () => {
+  const text = `duration: 4s
+components:
+  users: { type: clients, rate: 20/s, calls: api }
+  api: { type: server, latency: 100ms }
+checks: [p99 < 50ms]`;
+  const { remedies, tried } = remediesOf(text);
+  expect([remedies, tried.length > 5]).toEqual([[], true]);
+  expect(remediesOf(text.replace('50ms', '1s'))).toEqual({ remedies: [], tried: [], runs: 1 });
+});
+
+test('a change under which little happens has side effects', () => {
+  const scenario = scenarioOf(
+    designOf(`duration: 6s
+components:
+  users: { type: clients, rate: 50/s, calls: gate }
+  gate: { type: rate limiter, rate: 100/s, calls: api }
+  api: { type: server }`),
+  );
+  const withRate = (rate) => measure(scenario, { seed: '1', params: { 'gate.rate': rate } });
+  expect(['5/s', '200/s'].map((rate) => hasSideEffects(withRate(rate), withRate('100/s')))).toEqual([true, false]);
+});
+
+describe('variations', () => {
+  const design = designOf(DOUBLE_CHARGE);
+
+  test('stretch the faults of the design, or those that replace them, and lengthen the run', () => {
+    const { run, faults } = withParams(design, withFaultsVaried(design, BASE, s(1), 3).params);
+    expect([run, faults[0].values]).toMatchObject([s(9), { at: s(3), for: s(3) }]);
+    expect(JSON.stringify(faults[0].values.by)).toContain('1200000');
+    const given = { ...BASE, faults: [crash({ node: 'bank', at: '2s', for: '1s' })] };
+    expect(withFaultsVaried(design, given, 0, 3).faults).toMatchObject([{ at: s(2), for: s(3) }]);
+  });
+
+  test.each([
+    ['300ms', s(12), undefined],
+    ['10s', s(23), undefined],
+    ['10m', s(12), 'timeout'],
+  ])('with a timer of %s, the long run takes %d µs and does not outlast %s', (timeout, durationUs, slowerTimer) => {
+    const trial = { ...BASE, params: { 'users.bank.timeout': timeout } };
+    expect(longRunOf(design, trial)).toMatchObject({ durationUs, slowerTimer });
+  });
+});
+
+describe('writing a change into the text', () => {
+  const TEXT = `# A shop.
+components:
+  users: { type: clients, rate: 5/s, calls: lb } # open loop
+  lb: { type: load balancer, calls: [api] }
+  api:
+    type: server
+    replicas: 2 # two zones
+    autoscale: { max: 4 }
+    calls:
+      db: { timeout: 2s }
+  db:
+    type: kv store
+    replicas: 1, async
+    replication lag: 1s
+`;
+
+  test.each([
+    ['users.lb.retries', '2', 'calls: { lb: { retries: 2 } } } # open loop'],
+    ['lb.policy', 'least connections', 'type: load balancer, policy: least connections, calls'],
+    ['lb.outlier-detection', '{ always eject one: yes }', 'outlier detection: { always eject one: yes }, calls'],
+    ['api.instances', '4', 'replicas: 4 # two zones'],
+    ['api.threads', '8', 'type: server\n    threads: 8\n    replicas'],
+    ['api.autoscale.max', '8', '{ max: 8 }'],
+    ['api.db.timeout', '8s', 'db: { timeout: 8s }'],
+    ['db.replicas', '1, sync', '"1, sync | 1, async"'],
+  ])('%s=%s', (param, value, expected) => {
+    const { from, until, text } = writeParam(TEXT, designOf(TEXT), param, value);
+    expect(TEXT.slice(0, from) + text + TEXT.slice(until)).toContain(expected);
+  });
+
+  test('gives no edit if it would also change another component', () => {
+    const text = `components:
+  users: { type: clients, rate: 5/s, calls: lb }
+  lb: { type: load balancer, calls: [a, b] }
+  a: &server { type: server, threads: 2 }
+  b: *server`;
+    expect(['a.threads', 'b.threads'].map((param) => writeParam(text, designOf(text), param, '8'))).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+});
