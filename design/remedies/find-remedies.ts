@@ -87,6 +87,7 @@ class RemedySearch {
     const { param, isOnTopic, factor = 1 } = candidate;
     // A field for another kind of check usually only moves the failure in time, so it is a last resort.
     if (!isOnTopic && this.#confirmed.length > 0) return true;
+    if (candidate.kind === 'capacity' && this.#confirmed.some(isDesignChange)) return true;
     const isLargerStep = ({ param: other, factor: step = 1 }: Candidate): boolean =>
       other === param && ((factor > 1 && step > factor) || (factor < 1 && step < factor));
     if ([...this.#results].some(([other, result]) => result === 'no effect' && isLargerStep(other))) return true;
@@ -178,9 +179,11 @@ class RemedySearch {
 
   #report(remedies: readonly Remedy[] = this.#confirmed): Remedies {
     const before = this.#before && this.#priceOf(this.#before);
+    // More capacity hides most flaws at one load, so it is shown only if nothing else helps.
+    const shown = remedies.filter(({ kind }) => kind !== 'capacity' || !remedies.some(isDesignChange));
     return {
       ...(before && { before }),
-      remedies: before ? remedies.toSorted((a, b) => rank(a, a.after, before) - rank(b, b.after, before)) : [],
+      remedies: before ? shown.toSorted((a, b) => rank(a, a.after, before) - rank(b, b.after, before)) : [],
       tried: [...this.#results].map(([{ param, value }, result]) => ({ param, value, result })),
       runs: this.#runs,
     };
@@ -192,6 +195,8 @@ function ideaOf({ kind, decided: { address, field } }: Candidate): string {
   if (kind === 'contract') return kind;
   return [address.to ?? address.part, ...(address.within ?? []), kind === 'capacity' ? kind : field.name].join('.');
 }
+
+const isDesignChange = ({ kind }: Change): boolean => kind === 'policy' || kind === 'tuned';
 
 function resultOf(after: Figures | undefined, before: Figures): ChangeResult {
   if (after?.digest === before.digest) return 'no effect';

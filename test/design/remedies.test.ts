@@ -85,6 +85,16 @@ test('a policy that removes a hazard is found, and a timeout that only outlasts 
   expect([remedies[0].after.completed, remedies[0].caveats]).toEqual([before.completed, []]);
 });
 
+test('more capacity is shown only if no other change helps @slow', () => {
+  const text = (server) => `duration: 6s
+components:
+  users: { type: clients, rate: 60/s, calls: api }
+  api: { type: server, ${server} }
+checks: [p99 < 500ms, availability >= 99%]`;
+  const kindsOf = (server) => remediesOf(text(server)).remedies.map(({ kind }) => kind);
+  expect([kindsOf('service time: 20ms'), kindsOf('threads: 1, latency: 20ms')]).toEqual([['capacity'], ['tuned']]);
+});
+
 test('a duration with a minimum is tried @slow', () => {
   const { remedies } = remediesOf(readFileSync('test/fixtures/designs/poll-loop.yaml', 'utf8'));
   expect(optionsOf(remedies)).toEqual(['group.max-poll-interval=20s']);
