@@ -11,6 +11,7 @@ import { joinPath } from '../../project/base/sources.ts';
 import { VARIABLE } from '../../programs/clients/sessions/unreachable.ts';
 import { refusalIn } from '../../programs/os/base/refusals.ts';
 import { literalVariablesIn } from '../../programs/secrets/env-text.ts';
+import { printable } from '../../explain/base/printable.ts';
 import { exitsOf } from '../../explain/facts/program-exits.ts';
 import { s, type RunResult, type Verdict } from '../../sim/index.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
@@ -108,6 +109,12 @@ function packageStep(
 
 const LOAD_OPTION = /`(openapi|har|think|values|exclude|explore|steps)`/g;
 
+const SETTING = /`((login|headers|values|steps|exclude): [^`]+)`/g;
+
+/** Writes an option of the load, with its value, as a line of a Compose file. */
+const composeSetting = (_all: string, entry: string, name: string): string =>
+  name === 'login' ? `x-orrery: { ${entry} }` : `x-orrery: { load: { ${entry} } }`;
+
 /** A document that the sources show comes first. A service without one may be a gateway, so it comes last. */
 function loadStep(sessions: readonly SessionSummary[], { documentAdvice }: ScenarioPlan): string | undefined {
   const lacking = sessions.filter(
@@ -116,7 +123,13 @@ function loadStep(sessions: readonly SessionSummary[], { documentAdvice }: Scena
   const [known] = lacking.flatMap(({ load }) => documentAdvice.get(load) ?? []);
   const [advice] = [...sessions.filter((one) => !lacking.includes(one)), ...lacking].flatMap((one) => one.advice);
   // Advice has the options of the load in backticks.
-  return known ?? advice?.replaceAll(LOAD_OPTION, 'x-orrery.load.$1').replaceAll('`login`', 'x-orrery.login');
+  return (
+    known ??
+    advice
+      ?.replaceAll(SETTING, composeSetting)
+      .replaceAll(LOAD_OPTION, 'x-orrery.load.$1')
+      .replaceAll('`login`', 'x-orrery.login')
+  );
 }
 
 function stepOf(plan: ScenarioPlan, run: FirstRun, folder: string): string | undefined {
@@ -144,5 +157,6 @@ function stepOf(plan: ScenarioPlan, run: FirstRun, folder: string): string | und
 /** Returns undefined if the set-up works. */
 export function nextStepLine(plan: ScenarioPlan, run: FirstRun, folder: string): string | undefined {
   const step = stepOf(plan, run, folder);
-  return step && `Next: ${noteText(step)}`;
+  // A setting to paste must not be cut.
+  return step && `Next: ${step.includes('x-orrery: {') ? printable(step.replaceAll(/\s+/g, ' ')) : noteText(step)}`;
 }

@@ -118,6 +118,8 @@ export class Settings {
     if (entries === undefined && item === undefined) return value;
     const inner = Object.entries(value as object).map(([key, one]) => {
       const own = item ?? (entries && Object.hasOwn(entries, key) ? entries[key] : undefined);
+      if (own === undefined && Object.hasOwn(SETTINGS.entries, key) && path.join() === 'load')
+        this.reject([...path, key], key, `this key one level up, as ${KEY}.${key}`);
       if (own === undefined) this.rejectName([...path, key], key, 'one of the keys', Object.keys(entries ?? {}));
       return [key, this.parsed(own.wrapped ?? own, one, [...path, key])] as const;
     });

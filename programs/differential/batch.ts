@@ -7,6 +7,8 @@ import { UnrestorableState } from '../clients/load/service-state.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import type { Finding } from './findings.ts';
 import { LoggedOut, type Lab } from './lab.ts';
+import { statementLogs, type LoggedStatement } from '../os/base/logged-statement.ts';
+import { missingCompanion } from './missing-companion.ts';
 import { Comparison } from './outcomes.ts';
 import { NoVerdict, type Baseline, type Case } from './plan.ts';
 import { ignoring } from './rules.ts';
@@ -32,11 +34,17 @@ export class Batch {
   interleavings = 0;
   private readonly ignored: readonly string[];
   private comparisons: Comparison[] = [];
+  /** The index of the first statement of the current job. */
+  private firstStatement = 0;
 
   /** `ignored` are the tables and columns of the setting `ignore`. */
   constructor(lab: Lab, ignored: readonly string[]) {
     this.lab = lab;
     this.ignored = ignored;
+  }
+
+  private get statements(): readonly LoggedStatement[] {
+    return statementLogs.get(this.lab.world) ?? [];
   }
 
   comparison(volatile = this.lab.habits.volatile): Comparison {
@@ -64,7 +72,9 @@ export class Batch {
     return alike.length >= SUSPECTS_PER_CAUSE && finding.data.every((name) => known.includes(name));
   }
 
-  report(one: Case, finding: Finding): void {
+  report(one: Case, found: Finding): void {
+    const statements = this.statements.slice(this.firstStatement);
+    const finding = { ...found, excuse: found.excuse ?? missingCompanion(this.lab, one.script, statements) };
     const { sentence, excuse, evidence, data, trace, isBoundary } = finding;
     const baseline: Baseline = { data, ...(trace !== undefined && { trace }), ...(isBoundary && { isBoundary }) };
     const violation = causeOf(finding);
@@ -100,6 +110,7 @@ export class Batch {
   *attempt<T>(subject: string, job: () => Task<T>): Task<{ readonly value: T } | undefined> {
     for (let logins = 1; ; logins++) {
       this.comparisons = [];
+      this.firstStatement = this.statements.length;
       try {
         const value = yield* job();
         for (const table of this.comparisons.flatMap(({ unstable }) => [...unstable]))

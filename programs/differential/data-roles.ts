@@ -8,6 +8,7 @@ import { textOf } from '../clients/sessions/template.ts';
 import type { Batch } from './batch.ts';
 import { addressOf, footprintOf, intersects, isEffect, isWriting, mayWrite, type Footprint } from './calls.ts';
 import { RECOVERY, withFault } from './faults.ts';
+import { idCountersAmong } from './id-counters.ts';
 import { alone } from './interleave.ts';
 import type { Lab } from './lab.ts';
 import { isOk, QUIET, type Execution } from './lab.ts';
@@ -209,6 +210,7 @@ export function* learnRoles(batch: Batch, samples: readonly Sample[], reads: rea
     logs: [...new Set(logs)],
     histories,
     counters: countersAmong(cells),
+    idCounters: yield* idCountersAmong(batch, samples, calls),
     selectors: yield* stateTimes(batch, updates, calls),
     onDemand: [...new Set(samples.flatMap(createdByRead))],
     updated: namesOf(updates),

@@ -332,6 +332,7 @@ export class FaultReferences {
       rules.logTable(habits),
       rules.timestamp(habits),
       rules.readCounter(habits),
+      rules.idCounter(habits),
       ...this.attemptRule(outcome),
       redelivery,
       rules.expiring(Infinity),

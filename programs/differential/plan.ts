@@ -76,6 +76,8 @@ export interface DataRoles {
   readonly histories: readonly string[];
   /** The columns that count reads. */
   readonly counters: readonly string[];
+  /** The counters that only hand out the ids of new rows. */
+  readonly idCounters: readonly string[];
   /** The columns in which a time marks a state, such as that of a soft deletion. */
   readonly selectors: readonly string[];
   /** The tables in which a read creates the row that it misses, such as an empty basket. Repros of 0.6.0 lack it. */

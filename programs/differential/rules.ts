@@ -48,11 +48,22 @@ export const eventLog = ({ histories = [] }: Habits): Leniency => ({
   omits: ({ table, before }) => before === undefined && histories.includes(table),
 });
 
+const among =
+  (counters: readonly string[]): Omits =>
+  (change, column) =>
+    counters.includes(dataName(change.table, column ?? (change.kind === 'keys' ? 'value' : undefined)));
+
 export const readCounter = ({ counters = [] }: Habits): Leniency => ({
   name: 'read-counter',
   reason: 'it only counts requests, including reads',
-  omits: (change, column) =>
-    counters.includes(dataName(change.table, column ?? (change.kind === 'keys' ? 'value' : undefined))),
+  omits: among(counters),
+  isBookkeeping: true,
+});
+
+export const idCounter = ({ idCounters = [] }: Habits): Leniency => ({
+  name: 'id-counter',
+  reason: 'the counter only hands out ids, so this leaves a gap among them',
+  omits: among(idCounters),
   isBookkeeping: true,
 });
 

@@ -4,6 +4,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { isRecord } from '../../sim/base/objects.ts';
 import type { World } from '../../sim/internal.ts';
 import { asHost } from '../os/base/as-host.ts';
 import { ifReadable, isInPackages } from '../os/base/host-paths.ts';
@@ -73,7 +74,12 @@ class RunSecrets {
     if (!json.includes('[masked ')) return data;
     // This reads the files that are still pending.
     this.mask('');
-    return JSON.parse(json, (_key, one: unknown) => (typeof one === 'string' ? this.#mask.unmasked(one) : one)) as T;
+    const restore = (_key: string, one: unknown): unknown => {
+      if (typeof one === 'string') return this.#mask.unmasked(one);
+      if (!isRecord(one)) return one;
+      return Object.fromEntries(Object.entries(one).map(([key, value]) => [this.#mask.unmasked(key), value]));
+    };
+    return JSON.parse(json, restore) as T;
   }
 
   #notice(path: string): void {

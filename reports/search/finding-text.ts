@@ -118,6 +118,9 @@ export function countsText({ summary, extent }: Pick<SearchEntry, 'summary' | 'e
   ].filter((part) => part !== '');
   const counts = `${extentText(schedules, extent)}${summary.stoppedEarly && !extent?.interrupted ? ', stopped early' : ''}: ${parts.join(', ') || (summary.experiments ? 'none ran' : 'nothing ran')}`;
   const { experiments } = summary;
+  const { tested = 0, total = 0 } = experiments?.businessWrites ?? {};
+  if (experiments?.isUndecided && total > 0)
+    return `${counts}; ${tested} of ${counted(total, 'business write')} tested`;
   if (experiments?.writes?.length || experiments?.isUndecided) return `${counts}; ${writesTestedText(experiments)}`;
   return withWritesReached(counts, summary.coverage.sessions);
 }

@@ -124,8 +124,11 @@ function sessionSection(load: SessionSummary): Section {
 const MOST_REASONS = 5;
 
 function experimentSections(summary: SearchSummary): readonly Section[] {
-  const { tested = [], untested = [], isUndecided } = summary.experiments ?? {};
+  const { tested = [], untested = [], isUndecided, businessWrites } = summary.experiments ?? {};
   const exception = tested.length === 0 ? '' : ` other than ${truncatedList(tested)}`;
+  const shortfall = businessWrites?.tested
+    ? `tested only ${businessWrites.tested} of ${businessWrites.total} business writes, which is less than half. To test only a part, list the other writes under \`exclude\``
+    : `tested no write${exception}`;
   const gapBlock = (label: string, ofData: boolean): Block => {
     const gaps = untested.filter(({ isData = false }) => isData === ofData);
     const shown = firstLines(untestedTexts(gaps, truncatedList), MOST_REASONS, 'more reasons in the search report');
@@ -137,8 +140,7 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
     caveatBlock(
       'no verdict',
       isUndecided &&
-        'the search cannot pass, because its experiments ' +
-          (summary.from ? 'could not repeat a repro' : `tested no write${exception}`),
+        'the search cannot pass, because its experiments ' + (summary.from ? 'could not repeat a repro' : shortfall),
     ),
   ];
   return experimentCounts(summary).map((title) => ({ kind: 'totals', title, remarks: [], blocks }));

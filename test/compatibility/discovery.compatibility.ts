@@ -28,6 +28,13 @@ test.each(['express4', 'express5', 'fastify', 'koa', 'hono', 'nest'])(
   120_000,
 );
 
+test('hono: the routes of a mounted application are reported as unknown', async () => {
+  const { diagnostics } = await run('hono', 'explore');
+  expect(diagnostics.filter(({ code }) => code === 'unknown-routes').map(({ subject }) => subject)).toEqual([
+    '/api/v1/old',
+  ]);
+}, 120_000);
+
 test('zod, joi, yup, express-validator, multer, fastify: requests follow the schema of the validator', async () => {
   const routes = Object.entries(reached(await run('validators', 'explore')));
   expect(routes.filter(([, isReached]) => !isReached)).toEqual([]);

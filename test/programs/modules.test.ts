@@ -239,6 +239,15 @@ test('TypeScript follows tsconfig.json and loads the sources of workspace packag
   );
 });
 
+test('ts-node is also replaced if a tool requires it by its absolute path', async () => {
+  const files = {
+    'main.js': 'require(__dirname + "/node_modules/ts-node/register/index.js"); require("./app");',
+    'node_modules/ts-node/register/index.js': 'throw new Error("it would compile the output again");',
+    'app.ts': 'console.log(1 as number);',
+  };
+  expect(await linesOf(files, { main: 'main.js' })).toEqual(['1']);
+});
+
 test('ts-node and tsx need not be installed', async () => {
   const files = {
     'main.js': 'require("ts-node").register(); require("./app");',

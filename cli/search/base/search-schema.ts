@@ -280,6 +280,7 @@ export const experimentOutcome = v.object({
 export const experimentSummary = v.object({
   executions: count,
   writes: v.optional(texts),
+  businessWrites: v.optional(v.object({ tested: count, total: count })),
   isUndecided: v.optional(v.literal(true)),
   tested: texts,
   checks: v.optional(recordOf(v.object({ routes: count, differences: count }))),

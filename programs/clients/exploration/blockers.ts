@@ -6,6 +6,7 @@ import type { Explorer } from './explorer.ts';
 import { producersFor, type Operation } from './operations.ts';
 import { nameOf } from './sequences.ts';
 import type { Attempt, Story } from './story.ts';
+import { adviceFor } from './unblocking-settings.ts';
 import type { Service } from './visitor.ts';
 
 /** Returns the unreached operations that need a resource of this one, directly or through others. */
@@ -37,20 +38,8 @@ function isReachedBySteps({ service: { shared }, route }: Operation): boolean {
 const plainFirst = (a: Operation, b: Operation): number =>
   a.route.operation.path.length - b.route.operation.path.length;
 
-function remedyFor({ status = 0, body }: Exchange, rejectedFields: readonly string[]): string {
-  if (status === 401 || status === 403)
-    return 'set `login` to an account with that right, or list `steps` with another `user` and set `explore`';
-  if (status === 429) return "raise the service's rate limit";
-  // The tags of an error page, such as `title`, are not fields.
-  if (status === 404 && /^\s*<(!doctype|html)/i.test(body))
-    return 'check that the program has this route and its resource, or list it in `exclude`';
-  if (rejectedFields.length > 0) return `set a valid ${rejectedFields.slice(0, 3).join(' or ')} in \`values\``;
-  if (status >= 500) return "find the error in the program's output";
-  return 'set valid fields in `values`, or list `steps` that prepare it and set `explore`';
-}
-
 /** Returns the attempt whose response says most about the failure of an operation. */
-function clearestAttempt({ attempts, service, route }: Operation): Pick<Attempt, 'exchange' | 'rejectedFields'> {
+function clearestAttempt({ attempts, service, route }: Operation): Attempt | Pick<Attempt, 'exchange'> {
   // The log also has the requests that were sent again with further fields.
   const own = withoutProvokedDenials(
     service.shared.log.exchanges.filter(
@@ -58,7 +47,7 @@ function clearestAttempt({ attempts, service, route }: Operation): Pick<Attempt,
     ),
   );
   const answered = attempts.filter(({ exchange }) => own.includes(exchange));
-  const last = answered.at(-1) ?? { exchange: own.at(-1) as Exchange, rejectedFields: [] };
+  const last = answered.at(-1) ?? { exchange: own.at(-1) as Exchange };
   return last.exchange.status === 429 ? last : (answered.findLast((one) => one.rejectedFields.length > 0) ?? last);
 }
 
@@ -86,7 +75,8 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
     );
   if (worst === undefined) return;
   const { operation, count } = worst;
-  const { exchange, rejectedFields } = clearestAttempt(operation);
+  const attempt = clearestAttempt(operation);
+  const { exchange } = attempt;
   const status = exchange.status as number;
   const culprit = switchIn(story, operation.service)?.route.operation.route;
   if (culprit !== undefined) {
@@ -94,7 +84,7 @@ export function explainUnreached({ operations, story }: Explorer, first: Service
     return;
   }
   const others = count === 0 ? '' : `, which blocks ${count} other ${count === 1 ? 'operation' : 'operations'}`;
-  const remedy = remedyFor(exchange, rejectedFields);
+  const remedy = adviceFor(exchange, 'visitor' in attempt ? attempt : undefined, operation.service.shared);
   const response = `${status} ${messageIn(exchange.body)}`.trim();
   const route = name(operation);
   const place = handlerOf(operation.service.shared, operation.route.operation.route);

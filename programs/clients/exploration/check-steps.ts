@@ -34,7 +34,11 @@ function checkRow(row: PreparedRow, place: string): void {
 export function checkSequenceSteps(steps: unknown, where: string): Record<string, unknown>[] {
   if (!Array.isArray(steps) || !steps.every((step) => isRecord(step) && !('mail' in step)))
     throw new ConfigError(where, steps, 'a list of requests, such as [{ request: GET /items }]');
-  const given = steps as Record<string, unknown>[];
+  // A mask stands for a secret, which is valid where the mask is not, as in the name of a header.
+  const given = JSON.parse(JSON.stringify(steps).replaceAll(/\[masked [\w .-]+\]/g, 'masked')) as Record<
+    string,
+    unknown
+  >[];
   const captured = given.flatMap(({ capture }) => (isRecord(capture) ? Object.keys(capture) : []));
   const others = placeholdersIn(given).filter((name) => !captured.includes(name));
   const requests = given.map(({ rows = [], ...request }, at) => {
@@ -44,5 +48,5 @@ export function checkSequenceSteps(steps: unknown, where: string): Record<string
     return request;
   });
   checkSteps(requests as unknown as HttpStep[], where, new Set(others));
-  return given;
+  return steps as Record<string, unknown>[];
 }

@@ -149,11 +149,18 @@ function isForNamedRow({ table, conditions }: Lookup, { request, sent }: Attempt
   );
 }
 
+/** A row with one user's token would admit that user only until the next login. */
+export function isByToken({ conditions }: Lookup, { visitor }: Attempt): boolean {
+  return visitor.openSessions.some(
+    ({ credentials: { token = '' } }) => token !== '' && Object.values(conditions).includes(token),
+  );
+}
+
 /** Inserts a row that the request does not name, such as a membership or the settings. */
 export const missingRow: Remedy = (rejected) =>
   lastLookups(rejected)
     .filter(({ isEmpty }) => isEmpty)
-    .filter((lookup) => !isForNamedRow(lookup, rejected))
+    .filter((lookup) => !isForNamedRow(lookup, rejected) && !isByToken(lookup, rejected))
     .map((lookup) => {
       const builder = new RowBuilder(rowContextOf(rejected.visitor, usedBy(rejected)));
       const row = builder.row(lookup.table, builder.conditionsOf(lookup));

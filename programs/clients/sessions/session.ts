@@ -182,7 +182,8 @@ export class Session {
     shared.log.exchanges.push(exchange);
     const headers = this.authorise(request, url, sending);
     const learn = watchRequest(shared, this.user, request.source, exchange);
-    Object.assign(exchange, yield* transport.fetch(url, { method, headers, body }, exchange), { end: world.now });
+    const fetch = world.behaviour > Behaviour.v0_7 ? 'fetchAsBrowser' : 'fetch';
+    Object.assign(exchange, yield* transport[fetch](url, { method, headers, body }, exchange), { end: world.now });
     transport.complete(operation, ...endingOf(exchange, sending));
     this.observe(exchange, request.source);
     learn?.();

@@ -186,7 +186,7 @@ function adviceOf(shared: Shared, routes: readonly RouteSummary[]): string[] {
   if (!hasLoggedIn && (needsLogin || accountNeedsLogin(shared)))
     advice.push(`no user logged in: ${limitAdvice(shared) ?? loginAdvice(shared)}`);
   advice.push(...unusedSettings(shared));
-  if (hasLoggedIn && api && count(401, 403) > routes.length / 5)
+  if (hasLoggedIn && api && shared.blocker === undefined && count(401, 403) > routes.length / 5)
     advice.push('many operations were denied: set `login` to an account with more rights');
   // A limit that was waited out has blocked nothing.
   if (

@@ -12,6 +12,9 @@ import { waitFor, type Task } from './task.ts';
 export type Reply = Pick<Exchange, 'status' | 'headers' | 'body' | 'error' | 'port'>;
 type Message = Pick<SessionRequest, 'method' | 'headers' | 'body'>;
 
+/** Matches a response that complains about the `Origin` header. */
+export const ABOUT_ORIGIN: RegExp = /origin(?!al|at)|\bcors\b/i;
+
 const MAX_REDIRECTS = 3;
 const RESTART = { polls: 30, pause: 100_000 };
 
@@ -27,6 +30,8 @@ export class Transport {
   private readonly upgradedAgents: HttpAgents;
   /** For each origin that has responded, whether it needs TLS although its URL starts with `http:`. */
   private readonly needsTls = new Map<string, boolean>();
+  /** For each origin that has shown it, whether it accepts the `Origin` header of its own pages. */
+  private readonly acceptsOrigin = new Map<string, boolean>();
   private readonly timeout: Micros;
   private readonly random: () => number;
   /** The operation in progress for each sequential client of the history. */
@@ -88,6 +93,36 @@ export class Transport {
   /** Waits for a service that a request may have crashed. */
   *awaitRestart(target: URL): Task {
     for (let i = 0; i < RESTART.polls && !(yield* this.accepts(target)); i++) yield* this.sleep(RESTART.pause);
+  }
+
+  /**
+   * Sends a write with the `Origin` header, as a page of the service itself would. A service may admit only the origin of
+   * its front end and clients without one. Its writes are then sent without the header.
+   */
+  *fetchAsBrowser(url: URL, message: Message, exchange: Exchange): Task<Reply> {
+    const { method, headers } = message;
+    const accepts = this.acceptsOrigin.get(url.origin);
+    const isStated = Object.keys(headers).some((name) => name.toLowerCase() === 'origin');
+    if (method === 'GET' || method === 'HEAD' || isStated || accepts === false)
+      return yield* this.fetch(url, message, exchange);
+    const origin = this.needsTls.get(url.origin) ? url.origin.replace('http:', 'https:') : url.origin;
+    const reply = yield* this.fetch(url, { ...message, headers: { origin, ...headers } }, exchange);
+    const { status = 500, body } = reply;
+    if (status < 400) this.acceptsOrigin.set(url.origin, true);
+    if (reply.status !== 403 && reply.status !== 500) return reply;
+    // The write is repeated only if the header has kept it from its handler.
+    if (!ABOUT_ORIGIN.test(body) && (accepts || !(yield* this.rejectsAll(url, origin, status)))) return reply;
+    const plain = yield* this.fetch(url, message, exchange);
+    if (plain.status === undefined || plain.status === status) return reply;
+    if (accepts === undefined) this.acceptsOrigin.set(url.origin, false);
+    return plain;
+  }
+
+  /** Returns whether a read gets this status with the header, and another without it. */
+  private *rejectsAll(url: URL, origin: string, status: number): Task<boolean> {
+    const probe = urlOn(url, '/orrery-probe');
+    if ((yield* this.fetch(probe, { method: 'GET', headers: { origin } })).status !== status) return false;
+    return (yield* this.fetch(probe, { method: 'GET', headers: {} })).status !== status;
   }
 
   /** Follows only the redirects that ask for the same request at another path. */

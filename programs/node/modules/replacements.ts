@@ -4,6 +4,10 @@ import { cached } from '../project/file-view.ts';
 import { typeScriptRunnerOf } from '../project/node-options.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 
+/** Knex, Gulp and others resolve a loader themselves, and require its absolute path. */
+const packageRequestOf = (request: string): string =>
+  /^\/.*\/node_modules\/(.+?)(?:\/index)?\.c?js$/.exec(request)?.[1] ?? request;
+
 /**
  * Returns a function that finds the replacement for a request. Its result creates the module once per thread.
  * `useTypeScript` is called when the program loads a tool such as ts-node.
@@ -28,7 +32,7 @@ export function replacementsOf(
     }
     const create = request.endsWith('.node')
       ? addons.get(basename(request))
-      : (packages.get(request) ?? (typeScriptRunnerOf(request) && typeScriptRunner));
+      : (packages.get(request) ?? (typeScriptRunnerOf(packageRequestOf(request)) && typeScriptRunner));
     return create && (() => cached(created, create, create));
   };
 }

@@ -15,6 +15,7 @@ import {
 import type { ExperimentSummary, Finding, SearchSummary } from './summary.ts';
 
 type Untested = ExperimentSummary['untested'][number];
+type BusinessWrites = NonNullable<ExperimentSummary['businessWrites']>;
 
 const NOT_REPEATED = "a difference did not repeat in a fresh run; a program's memory may have caused it";
 const OTHER_SHARD = { code: 'other-shard', reason: 'left to another shard' };
@@ -105,6 +106,15 @@ function mustTestWrites(survey: ExperimentReport, owns: (batch: number) => boole
   return untested.some(({ isData }) => !isData) && untested.every(({ code }) => code !== 'no-data-store');
 }
 
+/** Counts the writes of the application's business. Sign-up and login are among them only if there are no others. */
+function businessWritesOf(
+  { writes = [], incidental = [] }: ExperimentReport,
+  tested: readonly string[],
+): BusinessWrites {
+  const own = writes.filter((route) => !incidental.includes(route));
+  return { tested: own.filter((route) => tested.includes(route)).length, total: own.length };
+}
+
 /** A route does not count as tested if it has a difference that no proof has decided. */
 function countsByCheck(
   log: ExperimentLog,
@@ -168,13 +178,18 @@ export function resultsOf(
   ];
   const tested = [...new Set(reports.flatMap((report) => report.tested))];
   const isStale = untested.some(({ code }) => code === 'stale-repro');
+  const businessWrites = businessWritesOf(survey, tested);
+  // A shard cannot know what the others have tested.
+  const testsTooFew = batches.every(owns) && 2 * businessWrites.tested < businessWrites.total;
+  const lacksWrites = (testsTooFew || !hasDecidingWrite(tested, survey)) && mustTestWrites(survey, owns);
   return {
     findings: findingsOf('finding'),
     known: entries.map((entry) => entriesFor(shown.filter((one) => accepts(entry, one)))),
     summary: {
       executions: reports.reduce((sum, { executions }) => sum + executions, 0),
       ...(survey.writes && { writes: survey.writes }),
-      ...((isStale || (!hasDecidingWrite(tested, survey) && mustTestWrites(survey, owns))) && { isUndecided: true }),
+      ...(businessWrites.total > 0 && { businessWrites }),
+      ...((isStale || lacksWrites) && { isUndecided: true }),
       tested,
       checks: countsByCheck(log, survey, groups),
       untested: distinct(untested, (gap) => canonicalJson(gap)),

@@ -159,7 +159,9 @@ export interface ExperimentSummary {
   readonly executions: number;
   /** All routes that are known to write. Absent if the survey could not list them, and in files of 0.5.0. */
   readonly writes?: readonly string[];
-  /** Set if the experiments were to test writes, and have tested none. */
+  /** The numbers of writes other than sign-up and login. Absent if none is known, and in files from before 0.8.0. */
+  readonly businessWrites?: { readonly tested: number; readonly total: number };
+  /** Set if the experiments were to test writes, and have tested fewer than half of the business writes. */
   readonly isUndecided?: true;
   /** The routes whose executions were compared. */
   readonly tested: readonly string[];

@@ -60,6 +60,7 @@ x-orrery:
 test.each([
   ['lod: {}', /:5:3 .*did you mean load/],
   ['load: []', /:5:3 .*a map/],
+  ['load: { login: false }', /:5:11 .*x-orrery\.login/],
   ['load: { users: many }', /:5:11 .*"many"/],
   ['load: { duplicates: 2 }', /:5:11 .*duplicates/],
   ['load: { service: apj }', /:5:11 .*api/],

@@ -18,6 +18,7 @@ const teams = new Hono()
   .post('/', adapt(addTeam))
   .post('/:id{[0-9]+}/players', adapt(addPlayer));
 const api = new Hono().post('/signup', adapt(signUp)).post('/login', adapt(logIn)).route('/teams', teams);
+api.mount('/old', new Hono().post('/count', adapt(closed)).fetch);
 api.put('/window', adapt(closed));
 
 serve({ fetch: new Hono().post('/other-port', adapt(closed)).fetch, port: 9000 });

@@ -16,11 +16,20 @@ const READERS: Readonly<Record<string, Place>> = {
 export const hono: Adapter = (watch) => {
   const routes = new Map<object, ServedRoute[]>();
   const locators = new Map<unknown, Locator>();
+  /** The handlers that `mount` has added. They look like middleware, but pass requests to another application. */
+  const mounted = new Set<unknown>();
+  let isMounting = false;
+  const watchApplication = (exports: unknown): void =>
+    watchMethod(at(exports, 'HonoBase', 'prototype'), 'mount', () => {
+      isMounting = true;
+      return () => void (isMounting = false);
+    });
   const watchRouter = (exports: unknown): void => {
     const prototype = at(Object.values(exports as object), 0, 'prototype');
     watchMethod(prototype, 'add', (router, [method, path, entry]) => {
+      if (isMounting && watch.behaviour > Behaviour.v0_7) mounted.add(at(entry, 0));
       // Middleware takes `next` as its second argument.
-      if (method === 'ALL' && at(entry, 0, 'length') === 2) return;
+      if (method === 'ALL' && at(entry, 0, 'length') === 2 && !mounted.has(at(entry, 0))) return;
       const locate = cached(locators, at(entry, 0), () => watch.here());
       cached(routes, router, () => []).push({ method: String(method), path: String(path), locate });
     });
@@ -40,6 +49,7 @@ export const hono: Adapter = (watch) => {
       });
   };
   return [
+    { file: /\/hono\/dist\/(?:cjs\/)?hono-base\.js$/, loaded: watchApplication },
     { file: /\/hono\/dist\/(?:cjs\/)?router\/[\w-]+\/router\.js$/, loaded: watchRouter },
     { file: /\/hono\/dist\/(?:cjs\/)?request\.js$/, loaded: watchRequest },
   ];
