@@ -65,7 +65,8 @@ function quantityOf({
 }
 
 function numbersFor(decided: DecidedField, figures: Figures): readonly Option[] {
-  const { more, less, effect } = decided.decision;
+  const { less, effect, addsLoad } = decided.decision;
+  const more = addsLoad && figures.isOverloaded ? undefined : decided.decision.more;
   const kind = effect === 'capacity' ? effect : 'tuned';
   const quantity = quantityOf(decided);
   if (quantity === undefined) return [];
@@ -82,7 +83,7 @@ function numbersFor(decided: DecidedField, figures: Figures): readonly Option[] 
   const start = startOf(decided, figures);
   if (start === undefined) return [];
   // A new limit gives up what a smaller one does, and a count that starts from 0 what a larger one does.
-  const givesUp = decided.value === 0 ? more : (less ?? more);
+  const givesUp = decided.value === 0 || addsLoad ? more : (less ?? more);
   return [...option(start, givesUp, 0), ...option(4 * start, givesUp, 2), ...option(start / 2, givesUp, 3)];
 }
 

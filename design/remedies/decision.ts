@@ -18,6 +18,8 @@ export interface Decision {
   readonly values?: Readonly<Record<string, string>>;
   /** What a larger number gives up. Without it, none is tried. */
   readonly more?: string;
+  /** Set if a larger number adds requests. It is then not tried under overload, where it starts a retry storm. */
+  readonly addsLoad?: true;
   /** What a smaller number, or a limit where there was none, gives up. */
   readonly less?: string;
   /** The first number for a field without one: the requests in progress or the latency of a healthy run, or a value. */

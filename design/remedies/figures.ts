@@ -20,6 +20,8 @@ export interface Figures extends RequestOutcome {
   readonly verdicts: readonly Pick<Verdict, 'check' | 'kind' | 'type' | 'status'>[];
   /** The nodes and components that the violations, the faults and the queues point to. */
   readonly suspects: readonly string[];
+  /** Whether requests have queued for a resource during much of the run. */
+  readonly isOverloaded: boolean;
   /** The outcome of the requests that ended before the first fault. */
   readonly calm: RequestOutcome;
   /** The successful requests of each client group, endpoint and kind of request. */
@@ -40,16 +42,20 @@ function outcomeOf(requests: readonly Operation[]): RequestOutcome {
   return {
     completed: latencies.length,
     errorRate: ended === 0 ? 0 : 1 - latencies.length / ended,
-    p99Us: latencies[Math.floor(0.99 * (latencies.length - 1))] ?? 0,
+    p99Us: latencies[Math.ceil(0.99 * latencies.length) - 1] ?? 0,
   };
 }
 
-function suspectsOf({ verdicts, faults, metrics }: RunResult): readonly string[] {
+const overloadedIn = ({ metrics }: RunResult): readonly string[] =>
+  metrics.gauges.filter(({ name, mean }) => name.endsWith('.queue') && mean > 1).map(({ scope }) => scope);
+
+function suspectsOf(result: RunResult): readonly string[] {
+  const { verdicts, faults } = result;
   const failed = verdicts.filter(({ status }) => status !== 'held');
   return [
     ...failed.flatMap(({ components = [], witness }) => [...components, ...(witness?.nodes ?? [])]),
     ...faults.flatMap(({ nodes }) => nodes),
-    ...metrics.gauges.filter(({ name, mean }) => name.endsWith('.queue') && mean > 1).map(({ scope }) => scope),
+    ...overloadedIn(result),
   ];
 }
 
@@ -65,6 +71,7 @@ function figuresOf(result: RunResult): Figures {
     events: engine.events,
     verdicts: result.verdicts.map(({ check, kind, type, status }) => ({ check, kind, status, ...(type && { type }) })),
     suspects: [...new Set(suspectsOf(result))],
+    isOverloaded: overloadedIn(result).length > 0,
     calm: outcomeOf(requests.filter(({ completedAt }) => completedAt < firstFaultAt)),
     completedBy: Object.fromEntries([...classes].map(([name, own]) => [name, own.length])),
     rates: Object.fromEntries(served.map(({ scope, value }) => [scope, (value * 1e6) / engine.reached])),

@@ -49,6 +49,7 @@ class RemedySearch {
   #failingSeeds = 0;
   readonly #results = new Map<Candidate, ChangeResult>();
   readonly #confirmed: Remedy[] = [];
+  /** The ideas of the confirmed changes, and the digests of their runs: two fields can have the same effect. */
   readonly #ideas = new Set<string>();
   /** The changes that fail only under longer faults. They are shown if there is nothing better. */
   readonly #fragile: Remedy[] = [];
@@ -72,7 +73,8 @@ class RemedySearch {
         if (!this.#isCovered(next) && isValid(next)) round.push(next);
       }
       for (const one of yield* this.#screen(round, before))
-        if (this.#confirmed.length < WANTED && !this.#isCovered(one.candidate)) yield* this.#confirm(one, before);
+        if (this.#confirmed.length < WANTED && !this.#isCovered(one.candidate) && !this.#ideas.has(one.figures.digest))
+          yield* this.#confirm(one, before);
     }
     return this.#report(this.#confirmed.length === 0 ? this.#fragile.slice(0, WANTED) : this.#confirmed);
   }
@@ -167,7 +169,7 @@ class RemedySearch {
     if (isRobust) {
       this.#results.set(candidate, 'held');
       this.#confirmed.push(remedy);
-      this.#ideas.add(ideaOf(candidate));
+      this.#ideas.add(ideaOf(candidate)).add(figures.digest);
     } else if (!this.#fragile.some((other) => other.param === param)) this.#fragile.push(remedy);
   }
 

@@ -15,6 +15,7 @@ const RETRIES: Decision = {
   topic: 'both',
   values: { 0: 'A single failed attempt fails the request.' },
   more: 'Retries add load during an outage, and repeat a write that is not idempotent.',
+  addsLoad: true,
   less: 'Fewer transient failures are hidden.',
   start: 2,
 };
@@ -81,7 +82,7 @@ const CALL: Decisions = {
   prefer: PREFER,
   'read from': { ...READ_FROM, applies: ({ callee }) => callee?.values['replicas'] !== undefined },
   update: {
-    topic: 'data',
+    topic: 'both',
     values: { lock: 'Updates of one key wait for each other.', version: 'Conflicting updates fail, or are retried.' },
     applies: having('update'),
   },
@@ -155,7 +156,10 @@ const SERVER: Decisions = {
     less: 'Requests are rejected during bursts.',
     start: 'in progress',
   },
-  'load shedding': { topic: 'load', values: { yes: 'Under overload, requests of low priority are rejected.' } },
+  'load shedding': {
+    topic: 'load',
+    values: { yes: 'Under overload, requests are rejected, those of low priority first.' },
+  },
   sessions: { topic: 'both', values: { shared: 'Sessions need a shared store.' } },
   drain: { topic: 'both', more: 'Rollouts and scaling in take longer.', start: 5_000_000 },
   'grace period': GRACE_PERIOD,
@@ -168,7 +172,7 @@ const LOAD_BALANCER: Decisions = {
     topic: 'load',
     values: {
       'least connections': 'A backend that fails fast attracts requests.',
-      'round robin': 'A slow backend gets its full share.',
+      'round robin': 'A slow backend gets its full share, and no key stays with one backend.',
       'peak ewma': 'A backend that fails fast attracts requests.',
     },
   },

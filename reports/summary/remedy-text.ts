@@ -50,7 +50,7 @@ export function remedyTrials({ before, remedies, tried, runs }: Remedies): reado
   if (remedies.length > 0)
     return [
       account,
-      'Each change above was confirmed on other seeds, with temporary faults shorter and longer, and in a longer run.',
+      'Each change above was confirmed on other seeds, in a longer run, and with any temporary fault shorter and longer.',
     ];
   const fields = [...new Set(tried.map(({ param }) => param))];
   const more = fields.length > MAX_FIELDS ? `, and ${fields.length - MAX_FIELDS} more` : '';

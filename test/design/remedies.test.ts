@@ -78,6 +78,19 @@ checks: [availability >= 99%, rate limit: kept]`);
   expect(options.filter((option) => forbidden.test(option))).toEqual([]);
 });
 
+test.each([
+  ['1ms', true],
+  ['30ms', false],
+])('with a service time of %s, more retries are tried: %s', (time, expected) => {
+  const design = designOf(`duration: 4s
+components:
+  users: { type: clients, rate: 50/s, calls: api }
+  api: { type: server, service time: ${time}, error rate: 10% }
+checks: [availability >= 99%]`);
+  const options = optionsOf(candidatesOf(design, {}, measure(scenarioOf(design), BASE)));
+  expect(options.includes('users.api.retries=2')).toBe(expected);
+});
+
 test('a policy that removes a hazard is found, and a timeout that only outlasts the fault is not shown', () => {
   const { remedies, before } = remediesOf(DOUBLE_CHARGE);
   expect(optionsOf(remedies)[0]).toBe('bank.idempotency-keys=durable');
