@@ -1,5 +1,6 @@
 /** The exploration of a search gets past roles, missing rows, rate limits and misleading names. */
 import { expect, test } from '@jest/globals';
+import { headerAdvice } from '../../programs/clients/sessions/setting-text.ts';
 import { parseSequenceFile, sequenceFileText } from '../../cli/search/files/sequence-file.ts';
 import { mailDomainRequiredBy } from '../../programs/clients/openapi/errors/mail-domain.ts';
 import { wordsFor } from '../../programs/clients/rows/source-words.ts';
@@ -103,10 +104,20 @@ test('a row that is saved after its deletion needs no unique constraint @slow', 
   expect(JSON.stringify(verdicts)).toContain('saves a deleted row');
 }, 120_000);
 
+test.each([
+  ['Missing X-Tenant header', [], "{ 'x-tenant': '<its value>' }"],
+  ['Forbidden', [{ in: 'header', name: 'X-Api-Key', prefix: '' }], "{ 'x-api-key': '<its value>' }"],
+  ['Forbidden', [{ in: 'header', name: 'Authorization', prefix: 'Bearer ' }], undefined],
+  ['x-given is wrong', [], undefined],
+])('a denial "%s" with the security schemes %j advises the headers %s', (body, security, headers) => {
+  const shared = { api: { security }, settings: { headers: { 'x-given': '1' }, values: {} }, hasLoggedIn: false };
+  expect(/`headers: (.*)`/.exec(headerAdvice({ body }, shared) ?? '')?.[1]).toBe(headers);
+});
+
 test('no request is blamed for the crash of a job, and no field for a page about a missing route @slow', async () => {
   const { routeWarnings, sessions } = await explore('campus');
   expect(routeWarnings.map(({ subject }) => subject)).toEqual(['job']);
-  expect(sessions[0].advice.at(-1)).toMatch(/POST \/posters.*`exclude`/);
+  expect(sessions[0].advice.at(-1)).toMatch(/`exclude: \['POST \/posters'\]`/);
 }, 120_000);
 
 test.each([

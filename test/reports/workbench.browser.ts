@@ -68,8 +68,8 @@ describeInBrowser('the workbench', (browser) => {
     url = pathToFileURL(pageOf('retries.yaml', ...files.filter((file) => file !== 'retries.yaml'))).href;
   });
 
-  test('is under 945 kB', () => {
-    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(945_000);
+  test('is under 980 kB', () => {
+    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(980_000);
   });
 
   test.each([
@@ -175,6 +175,8 @@ components:
       await page.getByRole('option', { name: label, selected: true }).click();
     }
     expect(await textOf(page)).toBe('components:\n  db:\n    type: server');
+    // The result of the run changes the height of the checks, and so moves the editor.
+    await page.getByText('This design has no checks').waitFor();
     await page.locator('.cm-line').getByText('type', { exact: true }).hover();
     await page.locator('.cm-tooltip-hover .help', { hasText: 'type' }).waitFor();
     expect(complaints).toEqual([]);

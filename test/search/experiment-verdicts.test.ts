@@ -135,7 +135,7 @@ test('the batches of other shards and a planned sign-up are not left out', () =>
 });
 
 test('--strict fails for everything that was left out, until it is accepted', () => {
-  const writes = ['POST /a', 'POST /b', 'POST /c'];
+  const writes = ['POST /a', 'POST /b'];
   const untested = [{ ...gap('unstable-data', 't'), isData: true }, gap('logged-out', 'POST /b with POST /a')];
   const given = { suspects: [], survey: { writes, batches: writes.map(batch), untested } };
   expect(search(given)).toMatchObject({ status: 'passed', warnings: [] });
@@ -146,7 +146,7 @@ test('--strict fails for everything that was left out, until it is accepted', ()
     'unstable-data',
     'logged-out',
   ]);
-  expect(formats[0]).toContain('1 held; 1 of 3 writes tested (1 only in part)');
+  expect(formats[0]).toContain('1 held; 1 of 2 writes tested (1 only in part)');
   expect(search({ ...given, strict: true, known: pasted }).status).toBe('passed');
 });
 

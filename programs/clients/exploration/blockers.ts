@@ -5,7 +5,7 @@ import { handlerOf, messageIn, withoutProvokedDenials } from '../sessions/summar
 import type { Explorer } from './explorer.ts';
 import { producersFor, type Operation } from './operations.ts';
 import { nameOf } from './sequences.ts';
-import type { Attempt, Story } from './story.ts';
+import { isFurther, type Attempt, type Story } from './story.ts';
 import { adviceFor } from './unblocking-settings.ts';
 import type { Service } from './visitor.ts';
 
@@ -48,7 +48,10 @@ function clearestAttempt({ attempts, service, route }: Operation): Attempt | Pic
   );
   const answered = attempts.filter(({ exchange }) => own.includes(exchange));
   const last = answered.at(-1) ?? { exchange: own.at(-1) as Exchange };
-  return last.exchange.status === 429 ? last : (answered.findLast((one) => one.rejectedFields.length > 0) ?? last);
+  const named = answered.findLast((one) => one.rejectedFields.length > 0);
+  // A field is no longer the obstacle if a later attempt has passed its check.
+  const further = named && answered.slice(answered.indexOf(named) + 1).findLast((one) => isFurther(one, named));
+  return last.exchange.status === 429 ? last : (further ?? named ?? last);
 }
 
 /** Notes why operations were not sent in earnest, and the change that would help most. */

@@ -1,39 +1,24 @@
-/**
- * Writes the setting that would unblock an operation, from the evidence of its rejection. It is in backticks, and valid as
- * YAML and as TypeScript. A gap that the user must fill is in angle brackets.
- */
+/** Chooses the setting that would unblock an operation, from the evidence of its rejection. */
 import { isRecord } from '../../../sim/base/objects.ts';
 import type { Table } from '../openapi/catalogue.ts';
 import { stem } from '../openapi/names.ts';
 import { lookupsIn } from '../rows/lookups.ts';
 import { accessTokenAmong } from '../sessions/credentials.ts';
 import { succeeded, type Exchange } from '../sessions/exchange.ts';
+import { headerAdvice, setting } from '../sessions/setting-text.ts';
 import type { Shared } from '../sessions/shared.ts';
 import { jsonOf, scalarsIn } from '../sessions/template.ts';
-import { ABOUT_ORIGIN } from '../sessions/transport.ts';
 import { isByToken } from './remedies.ts';
 import type { Attempt } from './story.ts';
 
 const MAX_FIELDS = 3;
-
-function literal(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(literal).join(', ')}]`;
-  if (!isRecord(value))
-    return /^[^'\\]*$/.test(String(value)) && typeof value === 'string' ? `'${value}'` : JSON.stringify(value);
-  const entries = Object.entries(value).map(
-    ([key, one]) => `${/^\w+$/.test(key) ? key : literal(key)}: ${literal(one)}`,
-  );
-  return `{ ${entries.join(', ')} }`;
-}
-
-const setting = (name: string, value: unknown): string => `\`${name}: ${literal(value)}\``;
 
 /** Returns the login at another table of accounts, modelled on the login that has worked. */
 function loginAt(table: Table | undefined, { auth, log, proven }: Shared): object | undefined {
   const usual = log.exchanges.find((one) => one.request.route === proven.get('login')?.[0].route && succeeded(one));
   const others = (auth.get('login') ?? []).filter(({ route }) => route !== usual?.request.route);
   const named = others.find(({ path }) => table !== undefined && path.toLowerCase().includes(stem(table.name)));
-  const route = (named ?? others[0])?.route ?? (table && `POST <the login of ${table.name}>`);
+  const route = (named ?? (usual && others[0]))?.route ?? (table && `POST <the login of ${table.name}>`);
   if (route === undefined) return undefined;
   const sent = jsonOf(String(usual?.request.body));
   const fields = isRecord(sent) ? Object.keys(sent) : ['email', 'password'];
@@ -44,11 +29,7 @@ function loginAt(table: Table | undefined, { auth, log, proven }: Shared): objec
   return { request: route, body, ...(token && { capture: { token } }) };
 }
 
-function denialAdvice({ body }: Exchange, attempt: Attempt | undefined, shared: Shared): string {
-  if (ABOUT_ORIGIN.test(body))
-    return `it does not accept its own origin, so set ${setting('headers', { origin: '<the URL of the front end>' })}`;
-  const header = /\b(x-[\w-]+|referer)\b/i.exec(body)?.[1]?.toLowerCase();
-  if (header !== undefined) return `it names a header, so set ${setting('headers', { [header]: '<its value>' })}`;
+function denialAdvice(attempt: Attempt | undefined, shared: Shared): string {
   const lookups = lookupsIn(attempt?.statements ?? [], shared.knowledge.keys?.tables ?? []);
   const table = lookups.findLast((one) => one.isEmpty && attempt && isByToken(one, attempt))?.table;
   const login = loginAt(table, shared);
@@ -62,7 +43,7 @@ function denialAdvice({ body }: Exchange, attempt: Attempt | undefined, shared: 
 export function adviceFor(exchange: Exchange, attempt: Attempt | undefined, shared: Shared): string {
   const { status = 0, body, request } = exchange;
   const fields = attempt?.rejectedFields.slice(0, MAX_FIELDS) ?? [];
-  if (status === 401 || status === 403) return denialAdvice(exchange, attempt, shared);
+  if (status === 401 || status === 403) return headerAdvice(exchange, shared) ?? denialAdvice(attempt, shared);
   if (status === 429) return "raise the service's rate limit";
   // The tags of an error page, such as `title`, are not fields.
   if (status === 404 && /^\s*<(!doctype|html)/i.test(body))

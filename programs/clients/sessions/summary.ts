@@ -12,6 +12,7 @@ import { needsLogin } from './exchange.ts';
 import { graphqlErrorsIn } from './graphql.ts';
 import { mountWarnings } from './learning.ts';
 import type { Session } from './session.ts';
+import { headerAdvice, setting } from './setting-text.ts';
 import type { Shared } from './shared.ts';
 import { apiRoutesOf, routeOf } from './step-resources.ts';
 import { jsonOf, placeholdersIn, scalarsIn } from './template.ts';
@@ -154,8 +155,9 @@ function loginAdvice(shared: Shared): string {
   const tokenRoutes = auth.get('csrf')?.map(({ route }) => route) ?? [];
   const route = failed.map((one) => one.request.route).find((one) => !tokenRoutes.includes(one));
   if (route === undefined) return loginRemedy(shared);
-  const { reason } = failureOf(failed.filter((one) => one.request.route === route));
-  return `${route} gets "${reason}"${handlerOf(shared, route)}; ${loginRemedy(shared)}`;
+  const { reason = '', status: denial } = failureOf(failed.filter((one) => one.request.route === route));
+  const ofHeader = denial === 401 || denial === 403 ? headerAdvice({ body: reason }, shared) : undefined;
+  return `${route} gets "${reason}"${handlerOf(shared, route)}; ${ofHeader ?? loginRemedy(shared)}`;
 }
 
 function loginRemedy({ settings, auth, proven, sendsMail }: Shared): string {
@@ -166,7 +168,7 @@ function loginRemedy({ settings, auth, proven, sendsMail }: Shared): string {
     return 'check the credentials in `login`, and that the set-up creates the account';
   if (proven.has('signUp') && !sendsMail && auth.has('confirm'))
     return 'no confirmation mail arrived, so point the service at a mail server of the simulation';
-  return 'set `login` to the credentials of an existing account, or to steps';
+  return `set \`login\` to steps, or to the credentials of an existing account, as in ${setting('login', { email: '<address>', password: '<password>' })}`;
 }
 
 function adviceOf(shared: Shared, routes: readonly RouteSummary[]): string[] {
