@@ -63,7 +63,9 @@ class Watched {
         .replace(/^.*\) /s, '')
         .split(' ')
         .map(Number);
-      const [user = 0, system = 0, pages = 0] = [words[11], words[12], words[21]];
+      const user = words[11] ?? 0;
+      const system = words[12] ?? 0;
+      const pages = words[21] ?? 0;
       this.last = { megabytes: Math.round((pages * 4_096) / 1e6), seconds: (user + system) / 100 };
     } catch {
       // The process has exited.

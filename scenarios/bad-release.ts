@@ -34,7 +34,8 @@ const withinBudget = ({ servers }: Released): Check =>
     evaluate(view) {
       const { metrics } = view;
       const sum = (name: string): number => servers.reduce((all, { id }) => all + metrics.counter(id, name).value, 0);
-      const [errors, served] = [sum('errors'), sum('served')];
+      const errors = sum('errors');
+      const served = sum('served');
       const message = `the deployed versions failed ${errors} of ${errors + served} requests`;
       if (errors <= MOST * (errors + served)) return held(message);
       const updated = servers.filter((server) => view.state<VersionedServerState>(server)?.version === 'new');

@@ -32,7 +32,8 @@ function placed(user: string): string {
 }
 
 function isInRange(one: string, other: string): boolean {
-  const [[x, y] = [0, 0], [u, v] = [0, 0]] = [POSITIONS[one], POSITIONS[other]];
+  const [x, y] = POSITIONS[one] ?? [0, 0];
+  const [u, v] = POSITIONS[other] ?? [0, 0];
   return one !== other && (x - u) * (x - u) + (y - v) * (y - v) <= RADIUS * RADIUS;
 }
 
@@ -48,9 +49,12 @@ const offersAllInRange: Check = finalCheck(
   'a deck has only users in range, and is empty only after all of them',
   (view) => {
     const decks = operationsOf(view, 'browse').filter(({ outcome }) => outcome === 'ok');
-    const [swipes, blocks] = [operationsOf(view, 'swipe'), operationsOf(view, 'block')];
+    const swipes = operationsOf(view, 'swipe');
+    const blocks = operationsOf(view, 'block');
     for (const browse of decks) {
-      const [user, deck, operations] = [userOf(browse), browse.output as readonly string[], [browse.id]];
+      const user = userOf(browse);
+      const deck = browse.output as readonly string[];
+      const operations = [browse.id];
       const far = deck.find((other) => !isInRange(user, other));
       if (far !== undefined) return { sentence: `${user} was offered ${far}, who is out of range`, operations };
       const isEarlier = ({ invoked }: Operation): boolean => invoked < browse.completed;

@@ -65,7 +65,8 @@ export default bundledScenario({
  */
 function faults({ nodes: [n1, n2, n3], clients }: RaftGroup, cutFor: number): Fault[] {
   if (n1 === undefined || n2 === undefined || n3 === undefined) return [];
-  const [near, far] = [clients.slice(0, 2), clients.slice(2)];
+  const near = clients.slice(0, 2);
+  const far = clients.slice(2);
   return [
     partition({
       at: s(4),

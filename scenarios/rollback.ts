@@ -98,7 +98,8 @@ const design = defineVariants({
   duration: s(16),
   recovery: false,
   build({ world, duration, params: { rate } }, { strategy }: Own): Released {
-    const [live, next] = [side(world, 'blue', false), side(world, 'green', true)];
+    const live = side(world, 'blue', false);
+    const next = side(world, 'green', true);
     const sides = { live: live.balancer, next: next.balancer };
     const split = world.node('split', { actor: trafficSplit({ sides }) });
     const plan = { servers: live.servers, from: 'old', to: 'new', at: s(2) };

@@ -81,7 +81,8 @@ function toViolate(received: unknown, check?: string, options: ReplayOptions = {
 
 /** Passes if both runs have the same digest. */
 function toBeIdenticalTo(received: unknown, expected: unknown, { scenario }: ReplayOptions = {}): MatcherResult {
-  const [result, other] = [resultFrom(received, 'toBeIdenticalTo'), resultFrom(expected, 'toBeIdenticalTo')];
+  const result = resultFrom(received, 'toBeIdenticalTo');
+  const other = resultFrom(expected, 'toBeIdenticalTo');
   const line = (of: RunResult): string =>
     `${of.digest} · ${of.status} · ${of.operations.length} operations · ${of.network.sent} messages · ${commandOf(of, scenario)}`;
   const pass = result.digest === other.digest;

@@ -116,7 +116,8 @@ class Workloads extends fc.Arbitrary<readonly PlannedOperation[]> {
   }
 
   private *simplerThan(one: PlannedOperation): Generator<PlannedOperation> {
-    const [key, f] = [this.keys[0] as string, this.names[0] as string];
+    const key = this.keys[0] as string;
+    const f = this.names[0] as string;
     if (one.at > 0) yield { ...one, at: 0 };
     if (one.at > 1) yield { ...one, at: Math.floor(one.at / 2) };
     if (one.key !== key) yield { ...one, key };

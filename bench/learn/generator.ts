@@ -111,7 +111,8 @@ class Generator {
 
   /** Chooses a component's cores and utilisation, and returns its cores and mean service time in ms. */
   private station(name: string, perInstance: number, latency = 0): { cores: number; time: number } {
-    const [cores, utilisation] = [this.pick([1, 1, 2, 2, 3, 4, 6, 8]), this.between(0.2, 0.41)];
+    const cores = this.pick([1, 1, 2, 2, 3, 4, 6, 8]);
+    const utilisation = this.between(0.2, 0.41);
     this.stations.push({ name, cores, utilisation, atWork: cores * utilisation * (1 + latency) });
     return { cores, time: (1000 * cores * utilisation) / perInstance };
   }

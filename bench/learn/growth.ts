@@ -14,14 +14,17 @@ const SIZES = [100_000, 1_000_000];
 const TRIAL_REQUESTS = 1_000;
 
 function* chunksOf(file: string): Generator<string> {
-  const [descriptor, buffer, decoder] = [openSync(file, 'r'), Buffer.alloc(1 << 20), new StringDecoder()];
+  const descriptor = openSync(file, 'r');
+  const buffer = Buffer.alloc(1 << 20);
+  const decoder = new StringDecoder();
   for (let size; (size = readSync(descriptor, buffer)) > 0;) yield decoder.write(buffer.subarray(0, size));
   closeSync(descriptor);
 }
 
 /** Learns from a file, and returns a line with the CPU time and the growth of the process's peak memory. */
 export function measureLearning(file: string): string {
-  const [memory, before] = [peakMemory(), process.cpuUsage()];
+  const memory = peakMemory();
+  const before = process.cpuUsage();
   const seconds = (): string => {
     const { user, system } = process.cpuUsage(before);
     return `${((user + system) / 1e6).toFixed(1)} s`;

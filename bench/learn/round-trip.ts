@@ -19,7 +19,9 @@ const MAX_UTILISATION = 0.8;
 const NOTICEABLE_WAIT = 0.05;
 /** Runs are repeated until a difference is clearly inside the tolerance, or has this standard error. */
 const PRECISION = 0.02;
-const [MIN_RUNS, MAX_RUNS, RUN_REQUESTS] = [4, 200, 2_500];
+const MIN_RUNS = 4;
+const MAX_RUNS = 200;
+const RUN_REQUESTS = 2_500;
 
 /** The learned latency relative to the original, as a fraction, and its standard error. */
 export interface Difference {

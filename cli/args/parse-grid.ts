@@ -15,7 +15,8 @@ export function parseGridArguments(
   for (const word of words) {
     const at = word.indexOf('=');
     if (at < 1) throw new ConfigError('--grid', word, 'name=v1,v2,… or name=from..to:step');
-    const [name, text] = [word.slice(0, at), word.slice(at + 1)];
+    const name = word.slice(0, at);
+    const text = word.slice(at + 1);
     if (Object.hasOwn(grid, name)) throw new ConfigError('--grid', word, `${name} only once`);
     const param = specs && findParam(specs, name, text, `grid.${name}`).param;
     const items = text.includes('|') ? text.split('|') : rejoined(splitAtCommas(text), param);

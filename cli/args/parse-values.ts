@@ -15,7 +15,8 @@ export function parseWindow({
 }: Readonly<Record<'from' | 'to', string | undefined>>): Pick<TraceOptions, 'from' | 'to'> {
   const at = (word: string | undefined, option: string): number | undefined =>
     word === undefined ? undefined : parseDuration(word, option);
-  const [begin, end] = [at(from, '--from'), at(to, '--to')];
+  const begin = at(from, '--from');
+  const end = at(to, '--to');
   if (begin !== undefined && end !== undefined && begin >= end)
     throw new ConfigError('--to', to, 'a time later than --from');
   return { ...(begin === undefined ? {} : { from: begin }), ...(end === undefined ? {} : { to: end }) };

@@ -31,7 +31,8 @@ export function initProject({ folder, ci, typescript, async, test }: InitArgumen
   const found = file === undefined ? undefined : composeStarter(file, plan);
   if (typeof found === 'string') terminal.out(`The Compose file cannot run, so this is a design project. ${found}\n`);
   const compose = typeof found === 'string' ? undefined : found;
-  const [written, left]: [string[], string[]] = [[], []];
+  const written: string[] = [];
+  const left: string[] = [];
   for (const [path, text] of filesOf(plan, ci, compose)) {
     const shown = relative('.', path);
     if (isThere(path)) left.push(shown);

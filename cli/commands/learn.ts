@@ -109,7 +109,8 @@ export async function learnFromRecordings(
   const terminal = withProgress(plain);
   const { recordings, into, output } = args;
   const sampling = args.sampling === undefined ? {} : { sampling: parseSampling(args.sampling) };
-  const [cores, threads] = [parseLimits('--cores', args.cores ?? []), parseLimits('--threads', args.threads ?? [])];
+  const cores = parseLimits('--cores', args.cores ?? []);
+  const threads = parseLimits('--threads', args.threads ?? []);
   const name = designName(output ?? into ?? recordings.find((path) => path !== '-') ?? 'design');
   const outlets = outputTargetsOf(args, `${name}-learn`);
   checkOutputs(args, outlets);

@@ -99,7 +99,8 @@ function measureCalls(
   load: TimeSpan & { readonly every: number },
 ): Pick<MeasuredRow, 'requests' | 'metrics' | 'finalErrorRate'> {
   const buckets = new Map<number, number>();
-  let [failed, inTime] = [0, 0];
+  let failed = 0;
+  let inTime = 0;
   for (const link of links) {
     failed += sum(link.failed.flat().map(([, calls]) => calls));
     for (const [i, durations] of link.succeeded.entries()) {
@@ -131,7 +132,8 @@ function finalErrorRate(
   const last = Math.floor(load.toUs / load.every);
   const callsIn = (i: number, outcome: 'failed' | 'succeeded'): number =>
     sum(links.flatMap((link) => link[outcome][i] ?? []).map(([, calls]) => calls));
-  let [failed, all] = [0, 0];
+  let failed = 0;
+  let all = 0;
   for (let i = last; i >= 0; i--) {
     failed += callsIn(i, 'failed');
     all += callsIn(i, 'failed') + callsIn(i, 'succeeded');
@@ -155,7 +157,8 @@ function usageOf({ instances, jobs, consumes }: ComponentSummary, concurrency: n
     .filter(({ resource, capacity }) => capacity < (resource === RATE_LIMIT ? LIMITS.rateLimit : LIMITS.concurrency));
   const usages = [...new Set(all.map(({ resource }) => resource))].map((resource): Usage => {
     const each = all.filter((one) => one.resource === resource).map(({ utilisation }) => utilisation);
-    const [mean, most] = [sum(each) / each.length, greatest(each)];
+    const mean = sum(each) / each.length;
+    const most = greatest(each);
     return { resource, utilisation: most > IMBALANCE * mean ? most : mean };
   });
   return usages.toSorted((a, b) => b.utilisation - a.utilisation).slice(0, 1);

@@ -11,7 +11,8 @@ export function changedUses(before: Uses = {}, now: Uses = {}): readonly string[
   return names
     .filter((name) => before[name] !== now[name])
     .map((name) => {
-      const [was = 'absent', is = 'absent'] = [before[name], now[name]];
+      const was = before[name] ?? 'absent';
+      const is = now[name] ?? 'absent';
       return isDigest(was) && isDigest(is) ? name : `${name} (${shown(was)} → ${shown(is)})`;
     });
 }

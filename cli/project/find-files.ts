@@ -29,7 +29,8 @@ interface Waiting {
 export function findFiles(root: string, globs: readonly string[], most = MOST_FOLDERS): Found {
   const included = globs.filter((glob) => !glob.startsWith('!')).map(normalise);
   const excluded = globs.filter((glob) => glob.startsWith('!')).map((glob) => normalise(glob.slice(1)));
-  const [isIncluded, isExcluded] = [matcherOf(included), matcherOf(excluded)];
+  const isIncluded = matcherOf(included);
+  const isExcluded = matcherOf(excluded);
   const places = included.map((glob) => picomatch.scan(glob, { unescape: true }).base);
   const files: string[] = [];
   const folders: string[] = [];

@@ -10,7 +10,8 @@ export interface Loaded {
 
 /** Loads every file of a project, and collects errors instead of stopping at the first. */
 export async function loadProject({ files }: Project): Promise<Loaded> {
-  const [loaded, failures]: [LoadedScenario[], Error[]] = [[], []];
+  const loaded: LoadedScenario[] = [];
+  const failures: Error[] = [];
   for (const file of files) {
     try {
       loaded.push(...(await loadFile(relative('.', file))));

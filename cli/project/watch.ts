@@ -115,7 +115,9 @@ class WatchedFiles {
   async look(): Promise<Look> {
     if ('root' in this.#source) this.#source = rescanProject(this.#source);
     const { targets, folders } = wantedOf(this.#source);
-    const [all, failures, changed]: [Set<LoadedScenario>, Error[], Set<string>] = [new Set(), [], new Set()];
+    const all: Set<LoadedScenario> = new Set();
+    const failures: Error[] = [];
+    const changed: Set<string> = new Set();
     const present: Target[] = [];
     for (const target of targets) {
       const { path, names } = target;
@@ -142,7 +144,8 @@ class WatchedFiles {
 
   /** Describes the files that were added or removed since the last check. */
   #additionsAndRemovals(targets: readonly Target[]): readonly string[] {
-    const [before, now] = [this.#paths, new Set(targets.map(({ path }) => path))];
+    const before = this.#paths;
+    const now = new Set(targets.map(({ path }) => path));
     this.#paths = now;
     if (before === undefined) return [];
     const without = (some: ReadonlySet<string>, others: ReadonlySet<string>): string[] =>

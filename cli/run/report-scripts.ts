@@ -26,7 +26,8 @@ export function prefetchReportScripts(loaded: readonly LoadedScenario[]): (i: nu
       return made;
     };
   };
-  const [first, others] = [make(loaded.slice(0, FIRST)), make(loaded.slice(FIRST))];
+  const first = make(loaded.slice(0, FIRST));
+  const others = make(loaded.slice(FIRST));
   return async (i) => {
     const withEngine = await first();
     const later = loaded.length > FIRST ? others() : undefined;

@@ -39,7 +39,8 @@ export function prismaMigrations(folder: string, line: string): string | undefin
 }
 
 function installed(folder: string, name: string): string | undefined {
-  const [path, parent] = [joinPath(folder, `node_modules/${name}`), folderOf(folder)];
+  const path = joinPath(folder, `node_modules/${name}`);
+  const parent = folderOf(folder);
   if (existsSync(path)) return withSlashes(realpathSync(path));
   return parent.length < folder.length ? installed(parent, name) : undefined;
 }
@@ -67,7 +68,8 @@ export const prismaGenerator = (folder: string): string | undefined =>
  * installed, they follow from package.json.
  */
 export function prismaCommands(folder: string, add: string): readonly string[] {
-  const [client, range] = [installed(folder, '@prisma/client'), declared(folder, '@prisma/client')];
+  const client = installed(folder, '@prisma/client');
+  const range = declared(folder, '@prisma/client');
   const generator = prismaGenerator(folder);
   if (generator === undefined || (client === undefined && range === '')) return [];
   const output = /\boutput\s*=\s*"(.+?)"/.exec(generator)?.[1];

@@ -33,7 +33,9 @@ const asFifo = (name: string): string => name.replace(/(?:\.fifo)?$/, '.fifo');
 export function configuredQueues(text: string): Queues {
   const [, block = ''] = /^[ \t]*queues\s*[=:]?\s*\{([^]*)/m.exec(text.replaceAll(/(?:#|\/\/ ).*/g, '')) ?? [];
   const queues: Record<string, object> = {};
-  let [depth, name, start] = [0, '', 0];
+  let depth = 0;
+  let name = '';
+  let start = 0;
   for (const { 0: token, 1: key = '', index } of block.matchAll(/(?<![\w.-])"?([\w.-]+)"?\s*[=:]?\s*\{|[{}]/g)) {
     if (token !== '}') {
       if (depth++ === 0) [name, start] = [key, index + token.length];

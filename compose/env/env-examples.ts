@@ -24,7 +24,8 @@ function testKeyFor(name: string): string | undefined {
   if (half === undefined || !NEEDS_RSA_KEY.test(name)) return undefined;
   const e = 65_537n;
   const prime = (seed: number): bigint => randomPrime({ random: () => seed }, { bits: 1024, coprime: e });
-  const [p, q] = [prime(0.25), prime(0.5)];
+  const p = prime(0.25);
+  const q = prime(0.5);
   const d = inverse(e, (p - 1n) * (q - 1n));
   const numbers = [0n, p * q, e, d, p, q, d % (p - 1n), d % (q - 1n), inverse(q, p)];
   const key = createPrivateKey({ key: Buffer.from(sequence(...numbers.map(integer))), format: 'der', type: 'pkcs1' });

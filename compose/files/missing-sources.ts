@@ -39,7 +39,8 @@ function fileFor(path: string): string | undefined {
 
 /** Returns the entry file, the files that it imports by relative paths, and the folders of data that they name. */
 function usedBy(main: string, folder: string, files: Files): readonly string[] {
-  const [used, folders] = [new Set([main]), new Set<string>()];
+  const used = new Set([main]);
+  const folders = new Set<string>();
   for (const file of used) {
     const text = file.endsWith('.json') ? '' : (files.read(file) ?? '').replaceAll(NOT_RUN, '');
     for (const name of text.match(DATA_FOLDER) ?? []) folders.add(`${folder}/${name}`);

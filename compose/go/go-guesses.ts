@@ -22,7 +22,8 @@ export function goStartIn(folder: string, env: Env, files: Files): { command: st
   const module = GoModule.around(folder, files);
   if (module?.folder !== folder) return undefined;
   const ranked = module.programs().map((main) => {
-    const [path, source] = [`.${main.slice(folder.length)}`, module.sourceOf(main)];
+    const path = `.${main.slice(folder.length)}`;
+    const source = module.sourceOf(main);
     const rank = (LISTENS.test(source) ? 4 : 0) + (TOOL_NAME.test(path) ? 0 : 2) + (SERVER_NAME.test(path) ? 1 : 0);
     return { path, source, rank };
   });

@@ -8,7 +8,8 @@ const MAX_FOLDERS = 2_000;
 
 /** Returns the paths of a package's code, JSON and SQL files from its folder, those nearest to the top first. */
 export function sourcesIn(folder: string, files: Files): readonly string[] {
-  const [folders, found] = [['.'], [] as string[]];
+  const folders = ['.'];
+  const found = [] as string[];
   for (const inside of folders)
     for (const { name, bytes } of files.entries(posix.join(folder, inside))) {
       if (SKIPPED.test(name)) continue;

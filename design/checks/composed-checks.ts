@@ -17,7 +17,8 @@ export function withWritesAsDo(check: Check): Check {
 export const withPrecondition = (precondition: Check, check: Check): Check => ({
   ...check,
   begin(view) {
-    const [first, second] = [precondition.begin(view), check.begin(view)];
+    const first = precondition.begin(view);
+    const second = check.begin(view);
     return {
       finish() {
         const verdict = first.finish();

@@ -90,7 +90,8 @@ export function clientAccesses(
       );
   }
   return operations.flatMap((op) => {
-    const [node, isRead] = [clientNodeOf(op), op.f === 'read'];
+    const node = clientNodeOf(op);
+    const isRead = op.f === 'read';
     const output = isRead && op.output === DECLINED ? UNKNOWN_VALUE : op.output;
     const request = requests.get(isRead ? [node, op.key, op.completedAt, output].join('\n') : op.input);
     if (request === undefined || op.background === true) return [];

@@ -54,7 +54,8 @@ const PARALLELISM = instancesField('The number of instances. Each handles its ow
 
 function windowingOf(component: Component, topology: Topology): Windowing {
   const use = topology.use({ sessionWindows, slidingWindows, tumblingWindows });
-  const [size, slide] = [valueOf(component, SIZE), valueOf(component, SLIDE)];
+  const size = valueOf(component, SIZE);
+  const slide = valueOf(component, SLIDE);
   if (valueOf(component, SESSIONS)) return use.sessionWindows(size);
   return slide === undefined ? use.tumblingWindows(size) : use.slidingWindows(size, slide);
 }
@@ -94,13 +95,15 @@ export const WINDOW_AGGREGATOR: ComponentType = {
   window: (component) => valueOf(component, SIZE),
   checks: { windows },
   usage(component) {
-    const [size, slide] = [givenValue(component, SIZE), valueOf(component, SLIDE)];
+    const size = givenValue(component, SIZE);
+    const slide = valueOf(component, SLIDE);
     if (size === undefined || slide === undefined) return [];
     const quantity = `overlapping windows in "${component.name}" (size ÷ slide)`;
     return [{ quantity, limit: LIMITS.overlap, path: pathTo(component, SLIDE), amount: size / slide }];
   },
   validate(component, design) {
-    const [sizes, path] = [design.valuesOf(component, SIZE), pathTo(component, SLIDE)];
+    const sizes = design.valuesOf(component, SIZE);
+    const path = pathTo(component, SLIDE);
     const hasSessions = design.valuesOf(component, SESSIONS).includes(true);
     const hasGaps = design.valuesOf(component, SLIDE).some((slide) => sizes.some((size) => slide > size));
     return [

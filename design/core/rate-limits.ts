@@ -23,7 +23,8 @@ const BLOCKED = phrase<RateLimit>('0/s', RATE, ([amount]) =>
 export const laterLimit = either(rateLimit, BLOCKED);
 
 const LATER_STEP = phrase('a step', `(${RATE}|unlimited|no limit) (?:from|at) (${SPAN})`, ([text, , , from]) => {
-  const [limit, at] = [laterLimit.parse(text) ?? (limitKeywords[text ?? ''] as RateLimit | undefined), span(from)];
+  const limit = laterLimit.parse(text) ?? (limitKeywords[text ?? ''] as RateLimit | undefined);
+  const at = span(from);
   return limit === undefined || at === undefined ? undefined : ([at, limit] as const);
 });
 

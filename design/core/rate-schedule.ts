@@ -39,7 +39,9 @@ const CYCLE_FIELDS = [MIN, MAX, PERIOD, PEAK_AT, FROM];
 
 function cycleStep(values: Values): RateStep | undefined {
   const cycle = { values };
-  const [min, max, from] = [valueOf(cycle, MIN), valueOf(cycle, MAX), valueOf(cycle, FROM)];
+  const min = valueOf(cycle, MIN);
+  const max = valueOf(cycle, MAX);
+  const from = valueOf(cycle, FROM);
   const length = valueOf(cycle, PERIOD);
   const peakAt = valueOf(cycle, PEAK_AT) ?? from + Math.round(length / 2);
   return min <= max && max > 0 ? [from, max, { kind: 'cycle', min, period: length, peakAt }] : undefined;
@@ -55,7 +57,8 @@ const CHANGE = phrase<RateStep>(
   'a ramp or a spike',
   `(ramp|spike)(?: up| down)? to ${RATE}(?: (?:from|at) (${SPAN}))? (?:over|for|in) (${SPAN})(?: (?:from|at) (${SPAN}))?`,
   ([kind, amount, unit, before, length, after]) => {
-    const [at, lasts = 0] = [span(before ?? after ?? '0s'), span(length)];
+    const at = span(before ?? after ?? '0s');
+    const lasts = span(length) ?? 0;
     const isValid = at !== undefined && lasts > 0 && (before === undefined || after === undefined);
     const rate = ratePerSecond(amount, unit);
     return isValid && rate !== undefined ? [at, rate, { kind: kind as 'ramp' | 'spike', lasts }] : undefined;

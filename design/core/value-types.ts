@@ -79,7 +79,8 @@ export const slowdown = phrase(
   'a factor such as 10x, or a delay such as 20s',
   `(${NUMBER}) ?x|(${SPAN})`,
   ([amount, text]) => {
-    const [multiplier, delay] = [positive(Number(amount ?? 0)), positive(span(text))];
+    const multiplier = positive(Number(amount ?? 0));
+    const delay = positive(span(text));
     if (multiplier !== undefined) return { factor: multiplier };
     return delay === undefined ? undefined : { delay };
   },
@@ -160,7 +161,8 @@ export const yesOrNo: ValueType<boolean> = {
 /** Accepts any spelling of one of the choices, and returns its stored key. */
 export function oneOf<const K extends string>(...given: readonly (K | Term<K>)[]): ValueType<K> {
   const choices = given.map((choice) => (typeof choice === 'string' ? term(choice) : choice) as Term<K>);
-  const [names, aliases] = [namesOf(choices), choices.flatMap(aliasesOf)];
+  const names = namesOf(choices);
+  const aliases = choices.flatMap(aliasesOf);
   // Editors that follow YAML 1.1 read `yes` and `no` as booleans.
   const preferred = { enum: names.includes('yes') ? [...names, true, false] : names };
   return {
@@ -223,7 +225,8 @@ function empiricalOf(text: string): Distribution | undefined {
   const points: [number, number][] = [];
   for (const [, rank, time] of text.matchAll(new RegExp(`p(${NUMBER}) (${SPAN}|0)(?= |$)`, 'gi'))) {
     // Dividing by 100 would turn p99.9 into 0.9990000000000001.
-    const [quantile, value] = [Number(`${rank}e-2`), duration.parse(time)];
+    const quantile = Number(`${rank}e-2`);
+    const value = duration.parse(time);
     const [lastQuantile, lastValue] = points.at(-1) ?? [-1, 0];
     if (value === undefined || !(quantile > lastQuantile) || value < lastValue) return undefined;
     points.push([quantile, value]);

@@ -59,7 +59,9 @@ export function parseTree(source: string, lineCounter?: LineCounter): Tree {
 function sourceError(source: string): TreeError | undefined {
   if (source.length > LIMITS.characters)
     return { pos: [0, 1], message: `expected a file of at most ${formatLimit(LIMITS.characters)} characters` };
-  let [offset, brackets, indicators] = [0, 0, 0];
+  let offset = 0;
+  let brackets = 0;
+  let indicators = 0;
   for (const token of new Lexer().lex(source)) {
     if (token === '[' || token === '{') brackets++;
     else if (token === ']' || token === '}') brackets = Math.max(0, brackets - 1);

@@ -30,7 +30,8 @@ function candidatesOf(action: ActionDesign, store: Component): readonly number[]
   const nodes = namesOfNodes(store);
   let chosen: readonly number[] = [0];
   for (const one of actionsOn(store, FAILOVER_ACTION)) {
-    const [to, previous] = [valueOf(one, NEW_PRIMARY), chosen];
+    const to = valueOf(one, NEW_PRIMARY);
+    const previous = chosen;
     const fitting = nodes.flatMap((names, i) =>
       (to === undefined ? !previous.includes(i) : names.includes(to)) ? [i] : [],
     );
@@ -56,7 +57,8 @@ export const failOver: ActionHandler = {
           message: `"${store.name}" elects its primary by itself; set \`failover policy: operator\`, or crash the primary`,
         },
       ];
-    const [to, known] = [valueOf(action, NEW_PRIMARY), [...new Set(namesOfNodes(store).flat())]];
+    const to = valueOf(action, NEW_PRIMARY);
+    const known = [...new Set(namesOfNodes(store).flat())];
     if (to === undefined || known.includes(to)) return [];
     return [{ field: NEW_PRIMARY, message: `unknown instance, region or zone "${to}"${suggestName(to, known)}` }];
   },

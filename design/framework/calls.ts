@@ -179,7 +179,9 @@ function breakerOf(values: Values, site: Site): Policy {
 /** Returns the policies that wrap each attempt of a call, in the order of resilience4j. */
 function attemptPolicies(call: CallDesign, site: Site): readonly Policy[] {
   const use = site.use({ bulkhead, hedge, nextAddress });
-  const [breaker, after, limit] = [valueOf(call, CIRCUIT_BREAKER), valueOf(call, HEDGE), valueOf(call, BULKHEAD)];
+  const breaker = valueOf(call, CIRCUIT_BREAKER);
+  const after = valueOf(call, HEDGE);
+  const limit = valueOf(call, BULKHEAD);
   const addresses = refsOf(site, call.to).length;
   const callee = site.components.get(call.to) as Component;
   const isGroup = isReplicaGroup(callee) || (callee.type.isLeaderless === true && !isSet(call, PREFER));
@@ -329,7 +331,8 @@ export function protectionOf(call: CallDesign, callee: Component): DownstreamCal
 
 function downstreamCall(call: CallDesign, calls: readonly CallDesign[], site: Site): DownstreamCall {
   const policies = policiesOf(call, site);
-  const [endpoint, held] = [valueOf(call, CALL_ENDPOINT), valueOf(call, HOLDING)];
+  const endpoint = valueOf(call, CALL_ENDPOINT);
+  const held = valueOf(call, HOLDING);
   const substitute = calls.find((other) => isStandby(other) && other.to === fallbackCallee(call, site.components));
   const optional = valueOf(call, OPTIONAL);
   const expected = valueOf(call, EXPECTED);

@@ -92,10 +92,8 @@ export const IN_LEDGER: ComponentCheck = { build: (subject) => accountCheck(subj
 function routeOf(subject: Subject, hop: Hop, stores: readonly ReadSource[]): RequestRoute {
   const { routes } = subject;
   const [clients, endpoint] = hop;
-  const [bound, unshared] = [
-    new Set(routes.destinationsOf(hop, 'no choices')),
-    routes.destinationsOf(hop, 'no shares'),
-  ];
+  const bound = new Set(routes.destinationsOf(hop, 'no choices'));
+  const unshared = routes.destinationsOf(hop, 'no shares');
   // A write that passes a queue arrives as a command.
   for (const { name, ignoresCommands } of stores) if (ignoresCommands === true) bound.delete(name);
   const reached = stores.map(({ name }) => name).filter((name) => routes.destinationsOf(hop).has(name));

@@ -49,7 +49,8 @@ export const drainAddresses: ActionHandler = {
     return unknownSelectors(names, DRAINED, dns, design);
   },
   steps(action, dns, site) {
-    const [names, sets] = [valueOf(action, DRAINED), recordSetsOf(dns, site)];
+    const names = valueOf(action, DRAINED);
+    const sets = recordSetsOf(dns, site);
     const drained = names.flatMap((name) => selectSets(sets, name).map(({ set }) => set));
     return overrideSteps(action, [`drain ${names.join(', ')}`, `undrain ${names.join(', ')}`], { drained }, dns, site);
   },

@@ -18,7 +18,8 @@ const phaseOf = ({ period, peakAt }: Cycle, t: Micros): number => (2 * maths.PI 
 function rateAt(curve: Curve, t: Micros): number {
   if (typeof curve === 'number') return curve;
   if (curve.kind === 'cycle') return curve.min + ((curve.max - curve.min) * (1 + maths.cos(phaseOf(curve, t)))) / 2;
-  const [[start, first], [end, last]] = [curve.from, curve.to];
+  const [start, first] = curve.from;
+  const [end, last] = curve.to;
   return first + ((last - first) * (t - start)) / (end - start);
 }
 
@@ -35,7 +36,8 @@ function piecesOf(schedule: readonly RateStep[]): readonly Piece[] {
   const curves = new Map(base);
   const spikes = new Map<Micros, number | undefined>();
   for (const spike of schedule.filter(isSpike)) spikes.set(spike[0], spike[1]).set(endOf(spike), undefined);
-  let [curve, spikeRate]: [Curve, number | undefined] = [0, undefined];
+  let curve: Curve = 0;
+  let spikeRate: number | undefined = undefined;
   return [...new Set([...curves.keys(), ...spikes.keys()])]
     .toSorted((a, b) => a - b)
     .map((at) => {
@@ -73,7 +75,8 @@ export function requestCounter(schedule: readonly RateStep[]): (from: Micros, un
   const pieces = piecesOf(schedule);
   return (from, until) =>
     pieces.reduce((sum, [at, curve], i) => {
-      const [begin, end] = [Math.max(at, from), Math.min(pieces[i + 1]?.[0] ?? until, until)];
+      const begin = Math.max(at, from);
+      const end = Math.min(pieces[i + 1]?.[0] ?? until, until);
       return begin < end ? sum + integral(curve, begin, end) / s(1) : sum;
     }, 0);
 }

@@ -44,7 +44,8 @@ export function prioritiesAt(component: Component, all: Components): ReadonlySet
 
 export function priorityWarnings(clients: Component, { components }: Validation): readonly Inconsistency[] {
   if (!isSet(clients, PRIORITY)) return [];
-  const [path, priority] = [pathTo(clients, PRIORITY), valueOf(clients, PRIORITY)];
+  const path = pathTo(clients, PRIORITY);
+  const priority = valueOf(clients, PRIORITY);
   const users = [...reachedBy(clients, components)].filter((one) => one.type.priorityUse?.(one) !== undefined);
   if (users.length === 0) {
     const advice = 'set `load shedding` or `queue discipline: priority` on a server, or `priorities` on a queue';

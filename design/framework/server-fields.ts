@@ -231,7 +231,8 @@ const losesHedges = ({ name }: Component, { components }: Site): boolean =>
   );
 
 function requestsInMemory(component: Component): number | undefined {
-  const [memory, each] = [valueOf(component, MEMORY), valueOf(component, MEMORY_PER_REQUEST)];
+  const memory = valueOf(component, MEMORY);
+  const each = valueOf(component, MEMORY_PER_REQUEST);
   return memory === undefined || each === undefined
     ? undefined
     : Math.min(Math.floor(memory / each), Number.MAX_SAFE_INTEGER);

@@ -60,7 +60,8 @@ type Shape = { readonly kind?: string } & Partial<Record<'value' | 'mean' | 'min
 
 /** A schedule with ramps, spikes or cycles keeps its shape, and the amount is its peak. Plain steps are replaced by one rate. */
 function scheduleScale(written: RateSchedule): ParamScale {
-  const [steps, peak] = [stepsOf(written), peakRate(written)];
+  const steps = stepsOf(written);
+  const peak = peakRate(written);
   if (!isShaped(steps) && peak > 0 && peak < 1)
     return { ...RATE, start: peak, valueAt: (amount) => `${Number((60 * amount).toPrecision(12))}/min` };
   if (!isShaped(steps)) return { ...RATE, start: peak || 10 };

@@ -368,11 +368,9 @@ const withOrigins = (call: CallDesign, index: number): CallDesign => ({
 export function ineffectiveCalls(caller: Component, all: Components): readonly Inconsistency[] {
   const calls = resolvedCalls({ ...caller, calls: caller.calls.map(withOrigins) }, all);
   return caller.calls.flatMap((written, index) => {
-    const [path, callee, skipped] = [
-      pathToCall(caller, written),
-      all.get(written.to),
-      reasonToSkip(caller, written, all),
-    ];
+    const path = pathToCall(caller, written);
+    const callee = all.get(written.to);
+    const skipped = reasonToSkip(caller, written, all);
     if (callee === undefined) return [];
     if (skipped !== undefined) return noEffectIf(true, path, skipped);
     if (onlyWrites(caller, written) && callee.type === types.PROJECTION)

@@ -63,11 +63,10 @@ export function differenceAt(
       skipped: first.name,
       frames: framesOf(passing, first),
     };
-  const [own, normal] = [
-    [anchor, ...graph.after(anchor)],
-    [other, ...passing.after(other)],
-  ];
-  const [here, normally] = [own.map(stepOf), normal.map(stepOf)];
+  const own = [anchor, ...graph.after(anchor)];
+  const normal = [other, ...passing.after(other)];
+  const here = own.map(stepOf);
+  const normally = normal.map(stepOf);
   const index = (here.length > normally.length ? here : normally).findIndex((_, i) => here[i] !== normally[i]);
   const earlier = graph.before(anchor);
   // A broadcast can reach its receivers in another order, so that the anchor has another place among the same steps.

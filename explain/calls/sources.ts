@@ -19,7 +19,8 @@ interface Source {
 
 const MAX_ERROR = 200;
 /** A shorter message can occur in a response by chance, and a longer one can be truncated. */
-const [MIN_QUOTE, MAX_QUOTE] = [8, 100];
+const MIN_QUOTE = 8;
+const MAX_QUOTE = 100;
 const SQL_STATE = /^ERROR \w{5}(?=:)/;
 const NOTHING = /^(?:(?:SELECT|UPDATE|DELETE|INSERT 0) 0|\(nil\))$/;
 

@@ -17,13 +17,17 @@ const isPlanned = ({ kind }: TraceRow): boolean => kind === 'fault-begin' || kin
 
 /** Returns undefined if all events are identical. */
 export function firstDifference(first: TraceData, second: TraceData): RunDifference | undefined {
-  const [a, b] = [new TraceReader(first), new TraceReader(second)];
-  let [i, j, same] = [1, 1, 0];
+  const a = new TraceReader(first);
+  const b = new TraceReader(second);
+  let i = 1;
+  let j = 1;
+  let same = 0;
   for (;;) {
     while (i <= a.rows && isPlanned(a.row(i))) i++;
     while (j <= b.rows && isPlanned(b.row(j))) j++;
     if (i > a.rows && j > b.rows) return undefined;
-    const [left, right] = [i <= a.rows ? a.row(i) : undefined, j <= b.rows ? b.row(j) : undefined];
+    const left = i <= a.rows ? a.row(i) : undefined;
+    const right = j <= b.rows ? b.row(j) : undefined;
     if (left === undefined || right === undefined || !isSame(left, right)) {
       return {
         ...(left === undefined ? {} : { first: describe(left) }),

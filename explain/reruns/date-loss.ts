@@ -46,7 +46,8 @@ export function withDatedLoss(result: RunResult, scenario: Scenario): RunResult 
 function findLoss(target: Target, from: number, to: number): LossCause | undefined {
   const readings = readStore(target, from, to);
   const last = readings.findLastIndex(({ isStored }) => isStored);
-  const [stored, next] = [readings[last], readings[last + 1]];
+  const stored = readings[last];
+  const next = readings[last + 1];
   if (stored === undefined || next === undefined) return undefined;
   if (next.event === stored.event + 1) return next.cause;
   return next.event - stored.event < to - from ? findLoss(target, stored.event, next.event) : undefined;

@@ -37,7 +37,8 @@ export function followed(scenario: Scenario, follower: Follower): Scenario {
     build(context) {
       const built = scenario.build(context);
       const own = (world = context.world as World);
-      const [start, dispatch] = [own.start.bind(own), own.dispatch.bind(own)];
+      const start = own.start.bind(own);
+      const dispatch = own.dispatch.bind(own);
       // With an observer, a run of async nodes is not repeated.
       own.guards.asyncObserver ??= {};
       own.dispatch = () => follower.event(own, dispatch);

@@ -52,7 +52,8 @@ export function withUnneededFaults(result: RunResult, scenario: Scenario): RunRe
 
 /** A fault also matters if the check fails later, less badly or in another way without it. */
 function isSameFailure(verdict: Verdict, other: Verdict, duration: number): boolean {
-  const [a, b] = [verdict.witness, other.witness];
+  const a = verdict.witness;
+  const b = other.witness;
   if (other.check !== verdict.check || other.status !== 'violated') return false;
   if (a?.isFinalState) return a.sentence === b?.sentence;
   const delay = (b?.at ?? 0) - (a?.at ?? 0);

@@ -109,7 +109,8 @@ function candidatesOf(holds: readonly Hold[], resolution: Micros): Candidate[] {
     const window = resolution + fraction * between;
     const handoffs = filling.filter(({ lag, lead }) => lag <= window && lead > Math.max(0, lag) + resolution);
     // A pool that keeps up gets fewer arrivals than it has releases when it is full.
-    const [count, byChance] = [handoffs.length, (filling.length * (window + resolution)) / between];
+    const count = handoffs.length;
+    const byChance = (filling.length * (window + resolution)) / between;
     if (count < Math.max(MIN_HANDOFFS, byChance) || mean(handoffs.map(({ lead }) => lead)) < LONGER * usualLead)
       return [];
     if (countOf(filling, ({ level }) => level > size) > count / 10) return [];

@@ -35,7 +35,8 @@ function timelineOf(jobs: readonly Job[], intervalsOf: (job: Job) => readonly In
   const intervals = jobs.flatMap(intervalsOf).filter(([from, to]) => to - blur > from);
   const starts = ascending(intervals.map(([from]) => from));
   const ends = ascending(intervals.map(([, to]) => to - blur));
-  const [times, levels]: [Micros[], number[]] = [[], []];
+  const times: Micros[] = [];
+  const levels: number[] = [];
   for (let started = 0, ended = 0; ended < ends.length; levels.push(started - ended))
     times.push(((starts[started] ?? Infinity) < (ends[ended] as number) ? starts[started++] : ends[ended++]) as number);
   return { jobs, times, levels };
@@ -43,7 +44,8 @@ function timelineOf(jobs: readonly Job[], intervalsOf: (job: Job) => readonly In
 
 /** Returns the smallest level that far fewer intervals exceed than independent arrivals would, and the highest level. */
 function findLevel(timelines: readonly Timeline[]): { limit: number | undefined; most: number } {
-  const [expected, observed]: [number[], number[]] = [[], []];
+  const expected: number[] = [];
+  const observed: number[] = [];
   for (const { times, levels } of timelines) {
     const rate = times.length / 2 / ((times.at(-1) ?? 0) - (times[0] ?? 0));
     for (let i = 0; i + 1 < times.length; i++) {
@@ -80,7 +82,9 @@ function isInside(periods: readonly Interval[], time: Micros): boolean {
 
 /** Compares the jobs that show a wait with the number that chance and that a queue would produce. */
 function showsQueue(timelines: readonly Timeline[], limit: number, blur: Micros): boolean {
-  let [waited, byChance, byQueue] = [0, 0, 0];
+  let waited = 0;
+  let byChance = 0;
+  let byQueue = 0;
   for (const timeline of timelines) {
     const { jobs, times } = timeline;
     const periods = fullPeriods(timeline, limit);

@@ -62,7 +62,8 @@ function burstResponse(visits: Visits, cores: number, service: Float64Array): { 
     const centre = mean(waits.subarray(from, to));
     // Slow blocks are also the noisiest, so they count less.
     const weight = 1 / (1 + mean(times.subarray(from, to)));
-    let [product, square] = [0, 0];
+    let product = 0;
+    let square = 0;
     for (let i = from; i < to; i++) {
       const wait = (waits[i] as number) - centre;
       product += weight * wait * ((times[i] as number) - (means[visits.endpoint[i] as number] as number));

@@ -26,7 +26,8 @@ export function deconvolve(first: readonly number[], second: readonly number[]):
   const totals = condensed(first.map((time, i) => time + (second[i] as number)));
   const means = [Math.max(0, mean(first)), Math.max(0, mean(second))] as const;
   const random = new RandomStream('learn', 'pairs');
-  let [a, b] = [condensed(first), condensed(second)];
+  let a = condensed(first);
+  let b = condensed(second);
   for (let round = 0; round < ROUNDS; round++) {
     for (let i = b.length - 1; i > 0; i--) {
       const other = random.int(i + 1);

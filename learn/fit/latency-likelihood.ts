@@ -99,7 +99,9 @@ export class SplitFit {
 
   /** Moves to the top of the parabola through three scores, and returns the best of them. */
   private shift(): number {
-    const [less, same, more] = [this.scoreAt(-PROBE), this.scoreAt(0), this.scoreAt(PROBE)];
+    const less = this.scoreAt(-PROBE);
+    const same = this.scoreAt(0);
+    const more = this.scoreAt(PROBE);
     // The lower limit keeps sampling noise from moving a fit whose scores are level.
     const steps = (more - less) / 2 / Math.max(10, 2 * same - less - more);
     for (const one of this.parts) one.move(Math.max(-1.5, Math.min(1.5, steps)) * PROBE * one.meanServiceTime);

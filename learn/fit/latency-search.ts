@@ -55,7 +55,8 @@ class Search {
     let best = SPREADS.map((spread) => this.score({ ...start, spread })).reduce(better, start);
     const main = this.model.mainEndpoints;
     for (const endpoint of best.shares.length > 1 ? main : []) {
-      const [from, share] = [best, best.shares[endpoint] as number];
+      const from = best;
+      const share = best.shares[endpoint] as number;
       const scoreAt = (x: number): ScoredSplit => this.score({ ...from, shares: from.shares.with(endpoint, x) });
       best = better(best, maximise(scoreAt, Math.max(0, share - 2 * width), Math.min(1, share + 2 * width), 4));
     }
@@ -68,7 +69,8 @@ class Search {
 
   /** Follows the cores in one direction at the same utilisation, until the score has clearly fallen. */
   follow(start: ScoredSplit, sizes: readonly number[]): void {
-    let [last, top] = [start, start.score];
+    let last = start;
+    let top = start.score;
     for (const cores of sizes) {
       last = this.refine(this.score({ ...scaled(last, cores / last.cores), cores }), 0.25);
       if (last.score > top - 4 * RULED_OUT) last = this.refine(last, 0.08);
@@ -115,7 +117,8 @@ function summarise(fits: readonly SplitFit[], { excerpt }: SplitModel): LatencyF
   const best = fits.reduce(better);
   const possible = fits.filter(({ score }) => score > best.score - RULED_OUT);
   // With the fewest cores as the estimate, no end of the range is slower than the recording allows.
-  const [split, last] = [possible[0] as SplitFit, possible.at(-1) as SplitFit];
+  const split = possible[0] as SplitFit;
+  const last = possible.at(-1) as SplitFit;
   const perCore = ({ serviceTimes, cores }: SplitFit): number =>
     serviceTimes.reduce((sum, time, i) => sum + time * (excerpt.counts[i] as number), 1) / cores;
   const apart = Math.max(...possible.map((one) => Math.abs(perCore(one) / perCore(split) - 1)));

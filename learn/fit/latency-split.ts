@@ -40,7 +40,8 @@ const BLOCK = 2_000;
 function excerptOf(visits: Visits): Visits {
   const every = visits.jobs.length / MAX_VISITS;
   if (every <= 1) return visits;
-  const [kept, lanes]: [number[], [number, number][]] = [[], []];
+  const kept: number[] = [];
+  const lanes: [number, number][] = [];
   for (const [from, to] of visits.lanes) {
     for (let start = from; start < to; start += BLOCK) {
       if (kept.length * every > start) continue;
@@ -77,7 +78,8 @@ export class SplitModel {
     this.noise = Float64Array.from({ length: 2 * length }, () => Math.sqrt(3) * (2 * random.next() - 1));
     const buffer = (): Replayed => ({ work: new Float64Array(length), service: new Float64Array(length) });
     this.buffers = [buffer(), buffer()];
-    const [found, times] = [occupancy(visits), timesFrom(visits)];
+    const found = occupancy(visits);
+    const times = timesFrom(visits);
     const few = quantile(ascending(found), 0.15);
     const all = byEndpoint(visits, times);
     const quiet = byEndpoint(visits, times, (i) => (found[i] as number) <= few);
@@ -110,7 +112,9 @@ export class SplitModel {
     this.replay(excerpt, split, first.work.length, second);
     const sums = new Float64Array(3 * excerpt.counts.length);
     for (let i = 0; i < first.work.length; i++) {
-      const [at, a, b] = [3 * (excerpt.endpoint[i] as number), first.work[i] as number, second.work[i] as number];
+      const at = 3 * (excerpt.endpoint[i] as number);
+      const a = first.work[i] as number;
+      const b = second.work[i] as number;
       sums[at] = (sums[at] as number) + a;
       sums[at + 1] = (sums[at + 1] as number) + b;
       sums[at + 2] = (sums[at + 2] as number) + a * b;

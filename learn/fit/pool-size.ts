@@ -118,7 +118,8 @@ export function countImpossible(visits: Visits, size: number, resolution: Micros
 
 /** Returns the smallest size at which every visit is possible. */
 export function smallestPossible(visits: Visits, resolution: Micros): number {
-  let [low, high] = [0, 1];
+  let low = 0;
+  let high = 1;
   while (countImpossible(visits, high, resolution) > 0) [low, high] = [high, 2 * high];
   while (high - low > 1) {
     const middle = (low + high) >> 1;

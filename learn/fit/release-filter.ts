@@ -59,10 +59,12 @@ export class ReleaseFilter {
   /** Keeps each particle in proportion to how well it explains a visit, and returns the mean weight. */
   private resample(visit: number, row: number): number {
     const { free, spare, cores, weights, parents, visits } = this;
-    const [arrive, leave] = [visits.arrive[visit] as number, visits.leave[visit] as number];
+    const arrive = visits.arrive[visit] as number;
+    const leave = visits.leave[visit] as number;
     const parts = this.parts[visits.endpoint[visit] as number] as WorkParts;
     const undelayed = parts.density(leave - arrive);
-    let [sum, waiting] = [0, 0];
+    let sum = 0;
+    let waiting = 0;
     for (let p = 0; p < PARTICLES; p++) {
       const begin = free[p * cores] as number;
       if (begin > arrive) waiting++;
@@ -77,16 +79,19 @@ export class ReleaseFilter {
       parents[row + p] = parent;
       for (let core = 0; core < cores; core++) spare[p * cores + core] = free[parent * cores + core] as number;
     }
-    [this.free, this.spare] = [spare, free];
+    this.free = spare;
+    this.spare = free;
     return sum / PARTICLES;
   }
 
   /** Samples the visit's service time in each particle. The quantiles form a lattice, which covers them evenly. */
   private release(visit: number, row: number): void {
     const { free, cores, visits } = this;
-    const [arrive, leave] = [visits.arrive[visit] as number, visits.leave[visit] as number];
+    const arrive = visits.arrive[visit] as number;
+    const leave = visits.leave[visit] as number;
     const parts = this.parts[visits.endpoint[visit] as number] as WorkParts;
-    const [offset, stride] = [this.random.next(), 1 + 2 * this.random.int(PARTICLES / 2)];
+    const offset = this.random.next();
+    const stride = 1 + 2 * this.random.int(PARTICLES / 2);
     for (let p = 0; p < PARTICLES; p++) {
       const begin = Math.max(arrive, free[p * cores] as number);
       const fraction = offset + (p * stride) / PARTICLES;
@@ -101,7 +106,8 @@ export class ReleaseFilter {
   }
 
   private traceBack(start: number, length: number, report: Guess): void {
-    let [shares, earlier] = [new Float64Array(PARTICLES).fill(1 / PARTICLES), new Float64Array(PARTICLES)];
+    let shares = new Float64Array(PARTICLES).fill(1 / PARTICLES);
+    let earlier = new Float64Array(PARTICLES);
     for (let i = length - 1; i >= 0; i--) {
       for (let p = 0; p < PARTICLES; p++) {
         const share = shares[p] as number;

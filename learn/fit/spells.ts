@@ -25,7 +25,8 @@ export function isCorrelated(visits: Visits, times: Float64Array): boolean {
   const centre = mean(capped);
   const deviations = capped.map((one) => one - centre);
   return NEIGHBOURS.some((count) => {
-    let [sum, recent] = [0, 0];
+    let sum = 0;
+    let recent = 0;
     for (const [i, deviation] of deviations.entries()) {
       sum += deviation * recent;
       recent += deviation - (deviations[i - count] ?? 0);

@@ -52,11 +52,13 @@ function candidates(sorted: Samples, centre: Micros): Candidate[] {
     text: `between ${timeText(centre - half)} and ${timeText(centre + half)}`,
     at: (fraction) => centre + half * (2 * fraction - 1),
   });
-  const [lower, upper] = [quantile(sorted, 0.25), quantile(sorted, 0.9)];
+  const lower = quantile(sorted, 0.25);
+  const upper = quantile(sorted, 0.9);
   const sigma = lower > 0 ? maths.ln(upper / lower) / (0.6745 + 1.2816) : 0;
   const median = centre * maths.exp((-sigma * sigma) / 2);
   const at = (_: number, z: number): Micros => median * maths.exp(sigma * z);
-  const [p50, p99] = [timeText(median), timeText(at(0.99, Z_99))];
+  const p50 = timeText(median);
+  const p99 = timeText(at(0.99, Z_99));
   if (median >= 10 && p50 !== p99) found.push({ text: `lognormal median ${p50} p99 ${p99}`, at });
   return found;
 }
@@ -80,7 +82,8 @@ function choosePercentiles(sorted: Samples, centre: Micros): number[] {
     let worst = { miss: TOLERANCE, percent: 0, index: 0 };
     for (const percent of PERCENTILES) {
       const index = chosen.findIndex((one) => one >= percent);
-      const [from, to] = [chosen[index - 1] ?? 0, chosen[index] ?? 100];
+      const from = chosen[index - 1] ?? 0;
+      const to = chosen[index] ?? 100;
       if (percent === to || ((100 - percent) / 100) * sorted.length < 1) continue;
       const line = valueAt(from) + ((valueAt(to) - valueAt(from)) * (percent - from)) / (to - from);
       const miss = Math.abs(line - valueAt(percent)) / Math.max(valueAt(percent), centre / 2);

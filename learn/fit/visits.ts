@@ -46,11 +46,14 @@ export function toVisits(given: readonly Job[]): Visits {
   const first = (job: Job): Interval => ownIntervals(job)[0] as Interval;
   const longest = (job: Job): Interval => ownIntervals(job).reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a));
   const worksFirst = given.reduce((sum, job) => sum + 2 * lengthOf(first(job)) - lengthOf(longest(job)), 0) >= 0;
-  const [arrive, leave] = [new Float64Array(given.length), new Float64Array(given.length)];
+  const arrive = new Float64Array(given.length);
+  const leave = new Float64Array(given.length);
   const endpoint = new Uint32Array(given.length);
   const random = new RandomStream('learn', 'ties');
   const numbers = new Map<string, number>();
-  const [jobs, counts, lanes]: [Job[], number[], [number, number][]] = [[], [], []];
+  const jobs: Job[] = [];
+  const counts: number[] = [];
+  const lanes: [number, number][] = [];
   for (const instance of groupBy(given, (job) => job.instance).values()) {
     // Recordings list spans as they end. Ties in that order would look as if the longer job had waited.
     const visits = instance.map((job) => ({
@@ -86,7 +89,8 @@ export const timesFrom = ({ arrive, leave }: Visits, begin = arrive): Float64Arr
 
 /** Returns the visits per microsecond that an instance gets, averaged over the visits. */
 export function arrivalRate({ arrive, lanes }: Visits): number {
-  let [gaps, time] = [0, 0];
+  let gaps = 0;
+  let time = 0;
   for (const [from, to] of lanes) {
     gaps += to - from - 1;
     time += (arrive[to - 1] as number) - (arrive[from] as number);

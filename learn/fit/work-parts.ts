@@ -65,7 +65,8 @@ class Histogram {
   update(): void {
     const { velocity, counts } = this;
     const total = counts.reduce((sum, one) => sum + one, 0);
-    const [seen, expected] = [smoothed(counts), smoothed(this.masses)];
+    const seen = smoothed(counts);
+    const expected = smoothed(this.masses);
     const scaled = this.masses.map((mass, bin) => {
       const ratio = ((seen[bin] as number) + 0.5) / (total * (expected[bin] as number) + 0.5);
       velocity[bin] = MOMENTUM * (velocity[bin] as number) + maths.ln(ratio);
@@ -174,7 +175,8 @@ export class WorkParts {
 
   private tabulate(): void {
     const { rows, guides } = this;
-    const [service, latency] = [this.service.masses, this.latency.masses];
+    const service = this.service.masses;
+    const latency = this.latency.masses;
     for (let total = 0; total < BINS; total++) {
       const row = total * BINS;
       let sum = 0;

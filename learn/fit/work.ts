@@ -45,7 +45,8 @@ function endpointsOf(
 
 /** Counts all own time as service time, apart from any wait between each visit's arrival and `begin`. */
 export function wholeWork(visits: Visits, begin = visits.arrive): Endpoints {
-  const [work, rest] = [timesFrom(visits, begin), remainders(visits)];
+  const work = timesFrom(visits, begin);
+  const rest = remainders(visits);
   const times = work.map((time, i) => Math.max(0, time) + (rest[i] as number));
   return endpointsOf(visits, byEndpoint(visits, times), undefined, spellError(visits, times));
 }
@@ -81,7 +82,8 @@ export function sampledWork(visits: Visits, cores: number, sampling: number): En
   const total = own + mean(visits.jobs.map(({ delay }) => delay ?? 0));
   // (1 + CV²) / 2 corrects the wait for the variation of the work (Allen and Cunneen).
   const variation = Math.min(1, mean(times.map((time) => time * time)) / (2 * own * own + 1));
-  let [low, high] = [0, own];
+  let low = 0;
+  let high = own;
   for (let step = 0; step < 30; step++) {
     const work = (low + high) / 2;
     if (work * (1 + variation * relativeWait(cores, rate * work)) > total) high = work;

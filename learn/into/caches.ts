@@ -43,7 +43,8 @@ export function withDesignedCaches(learned: Learned, matching: Matching): Learne
   const parts = [...learned.parts.values()];
   // A cache serves no writes.
   const written = new Set(parts.flatMap((part) => (part.fields['reads'] === '0%' ? callsFrom(part, learned) : [])));
-  const [hitRates, calls] = [new Map<LearnedComponent, string>(), new Map<Work, readonly LearnedStep[]>()];
+  const hitRates = new Map<LearnedComponent, string>();
+  const calls = new Map<Work, readonly LearnedStep[]>();
   for (const { name, type } of matching.components.values()) {
     const cache = matching.partOf(name);
     if (type.isCache !== true || cache === undefined || cache.fields['hit rate'] !== undefined) continue;

@@ -47,7 +47,8 @@ export function writeCalls(owner: YAMLMap, calls: readonly Pair[]): void {
       : Object.assign(new YAMLMap(), { items: [new Pair(key, call.value)] });
     return Object.assign(item, { commentBefore });
   });
-  const [before, after] = [old?.commentBefore, isScalar(old) ? undefined : old?.comment];
+  const before = old?.commentBefore;
+  const after = isScalar(old) ? undefined : old?.comment;
   const comments = list.flow
     ? { commentBefore: before, comment: after }
     : { commentBefore: [before, after].filter(Boolean).join('\n') || undefined };

@@ -41,7 +41,8 @@ export function fillPolicy(draft: Draft, call: FilledCall, { to, fields }: Learn
     draft.warn(
       `${call.label} keeps \`${field.name}: ${kept}\`, but the recording shows ${String(value)}. Check which is right.`,
     );
-  const [timeout, recorded] = [valueOf(call, CALL_TIMEOUT), duration.parse(fields['timeout'])];
+  const timeout = valueOf(call, CALL_TIMEOUT);
+  const recorded = duration.parse(fields['timeout']);
   const hasTimedOut = recorded !== undefined && recorded !== learned.noTimeout;
   const isWrong = hasTimedOut
     ? Math.abs(recorded - timeout) > TIMEOUT_TOLERANCE * timeout
@@ -72,7 +73,8 @@ export function fillRouting(
 
 /** Returns the recorded network delay, without the round trip that the design's own network adds. */
 export function networkDelayOf({ fields }: LearnedStep, { design }: Context): unknown {
-  const [text, latency] = [fields['network delay'], design.network[LATENCY.key] as Distribution | undefined];
+  const text = fields['network delay'];
+  const latency = design.network[LATENCY.key] as Distribution | undefined;
   const roundTrip = latency === undefined ? 0 : 2 * compile(latency).mean;
   if (text === undefined || roundTrip === 0) return text;
   const { mean } = compile(distribution.parse(text) as Distribution);

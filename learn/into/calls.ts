@@ -150,7 +150,8 @@ class CallFiller {
   /** Removes the options that the recording replaces. */
   private clear(call: Pair): void {
     const options = optionsOf(call);
-    const [to, only] = [keyOf(call), textOf(options, CALL_FOR)];
+    const to = keyOf(call);
+    const only = textOf(options, CALL_FOR);
     // A learned design sends only writes to a queue. For other callees, `share` counts reads and writes.
     const keepsFilter = only === 'writes' && this.context.matching.partOf(to)?.type === 'queue';
     const isGuessed = /guess: .*`for`/.test(options.comment ?? '') || isGuess(options, CALL_FOR);

@@ -127,7 +127,8 @@ function fillMix(draft: Draft, map: YAMLMap, { part, model }: ClientGroup, conte
   const mix = groups.filter(([endpoint]) => endpoint !== undefined);
   const total = sumOf(mix, ([, group]) => sumOf(group, ({ share }) => share));
   const shares = mix.map(([endpoint, group]) => [endpoint, percentText(sumOf(group, ({ share }) => share) / total)]);
-  const [one, several] = [fieldNamed(model, 'endpoint') as Field, fieldNamed(model, 'endpoints') as Field];
+  const one = fieldNamed(model, 'endpoint') as Field;
+  const several = fieldNamed(model, 'endpoints') as Field;
   remove(map, mix.length === 1 ? several : one);
   if (mix.length === 1) draft.set(map, one, mix[0]?.[0]);
   else draft.set(map, several, Object.fromEntries(shares));

@@ -27,7 +27,8 @@ export function componentEdits(component: Component, part: LearnedComponent, con
   if (isProxy(component)) return [];
   // The queue of a learned design has no measured times.
   if (part.type === 'queue') {
-    const [field, value] = [fieldNamed(component, 'deduplication'), part.fields['deduplication']];
+    const field = fieldNamed(component, 'deduplication');
+    const value = part.fields['deduplication'];
     if (field === undefined || value === undefined) return [];
     return [edit('deduplication', (draft, map) => fillDeduplication(draft, map, component, field))];
   }
@@ -98,7 +99,8 @@ const amountOf = (text: string): number => (text === 'unlimited' ? Infinity : Nu
 
 function fillConcurrency(draft: Draft, map: YAMLMap, component: Component, part: LearnedComponent): void {
   for (const name of ['concurrency', 'cores', 'threads']) {
-    const [field, value] = [fieldNamed(component, name), part.fields[name]];
+    const field = fieldNamed(component, name);
+    const value = part.fields[name];
     if (field === undefined || value === undefined) continue;
     const text = isGuess(map, field) ? undefined : textOf(map, field);
     const stated = text === undefined || countBounds(text) !== undefined ? undefined : text;

@@ -52,7 +52,8 @@ export function printer(source: string): (edited: Document) => string {
   return (edited) =>
     [...blocksOf(print(edited))]
       .map(([name, block]) => {
-        const [before, written] = [reprinted.get(name)?.text, original.get(name)];
+        const before = reprinted.get(name)?.text;
+        const written = original.get(name);
         if (written?.indent !== block.indent || before === undefined || !block.text.startsWith(before))
           return block.text;
         // Blank lines are added before a new section.

@@ -78,7 +78,8 @@ function validDesign(text: string, fileName: string): Design {
 /** Applies the edits. If the result is invalid, it finds the edits that cause this by bisection, and leaves them out. */
 function withValidEdits(source: string, edits: readonly Edit[]): FilledDesign {
   const print = printer(source);
-  const [accepted, rejections]: [Edit[], string[]] = [[], []];
+  const accepted: Edit[] = [];
+  const rejections: string[] = [];
   let result: FilledDesign = { text: source, warnings: [] };
   const attempt = (more: readonly Edit[]): void => {
     const draft = new Draft(cleanPasted(source));

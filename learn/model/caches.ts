@@ -36,7 +36,8 @@ function siteOf(operation: Operation, { targetOf }: Topology, resolution: number
     return index < 0 ? undefined : calls[index + steps];
   };
   const targetAfter = (request: Request, steps: number): Operation | undefined => {
-    const [previous, call] = [after(request, steps - 1), after(request, steps)];
+    const previous = after(request, steps - 1);
+    const call = after(request, steps);
     return previous && call && endOf(previous) <= startOf(call) + resolution ? targetOf(call) : undefined;
   };
   const callsTo = (target: Operation): number =>
@@ -62,7 +63,8 @@ export function cachesOf(topology: Topology, access: Access, resolution: number)
     const site = siteOf(one, topology, resolution);
     return site === undefined ? [] : [[one, site] as const];
   });
-  const [sites, hitRates] = [new Map<Operation, CacheAside>(), new Map<Component, number>()];
+  const sites = new Map<Operation, CacheAside>();
+  const hitRates = new Map<Component, number>();
   const reading = found.filter(([one]) => access.isReadOnly(one));
   for (const [cache, group] of groupBy(reading, ([, { lookup }]) => lookup.component)) {
     const missRate = sumOf(group, ([, { misses }]) => misses) / sumOf(group, ([, { lookups }]) => lookups);

@@ -41,7 +41,8 @@ export function networkTimes(attempts: readonly Attempt[], queued: ReadonlySet<R
 
 /** Rounding makes some times negative. They count as 0, and the others are reduced to keep the mean. */
 export function delayOf(times: readonly Micros[]): FittedTime | undefined {
-  const [centre, positive] = [mean(times), times.map((time) => Math.max(0, time))];
+  const centre = mean(times);
+  const positive = times.map((time) => Math.max(0, time));
   const factor = centre / mean(positive);
   return centre < MIN_DELAY ? undefined : fitTime(positive.map((time) => time * factor));
 }

@@ -88,7 +88,8 @@ interface Group extends Position {
 function groupsByLap(entries: readonly Entry[], positionOf: (request: Request) => Position, notes: string[]): Group[] {
   const groups = new Map<string, Group>();
   const pending: [Request, Group][] = [];
-  let [callbacks, dropped] = [0, 0];
+  let callbacks = 0;
+  let dropped = 0;
   const groupAt = (position: Position, lap: number): Group | undefined => {
     const key = `${position.rank} ${lap}`;
     if (lap > 0 && !groups.has(key) && (lap > MAX_LAPS || callbacks++ >= MAX_CALLBACKS)) return undefined;

@@ -110,7 +110,8 @@ function findPatterns(
       row++;
       continue;
     }
-    const [begun, from] = [[...callsOf(request).keys()], Math.max(0, row - RECENT)];
+    const begun = [...callsOf(request).keys()];
+    const from = Math.max(0, row - RECENT);
     const similar = calls.slice(from, from + RECENT).findLastIndex((one) => begun.every((target) => one.has(target)));
     const pattern = similar < 0 ? undefined : patterns.get(complete[from + similar] as Request);
     if (pattern !== undefined) patterns.set(request, pattern);

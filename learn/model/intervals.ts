@@ -24,7 +24,8 @@ export const coveredTime = (calls: readonly Call[]): Micros =>
 /** Returns the largest number of calls in progress at a time. */
 export function peakOverlap(calls: readonly Call[]): number {
   const ends = Float64Array.from(calls, endOf).sort();
-  let [ended, peak] = [0, 1];
+  let ended = 0;
+  let peak = 1;
   for (const [i, start] of Float64Array.from(calls, startOf).sort().entries()) {
     while ((ends[ended] ?? Infinity) <= start) ended++;
     peak = Math.max(peak, i + 1 - ended);

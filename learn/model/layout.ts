@@ -78,7 +78,8 @@ export function layoutOf(topology: Topology, resolution: Micros): Layout {
   const newName = uniqueNames('service');
   const names = namesOf(topology.components, newName);
   const components = topology.components.map((component, i): NamedComponent => {
-    const [own, type] = [ownEndpoints(component), types.get(component) ?? 'server'];
+    const own = ownEndpoints(component);
+    const type = types.get(component) ?? 'server';
     const all = own.map((one) => named.get(one) as NamedEndpoint);
     const parts = type === 'server' || all.length === 1 ? all : [merged(all)];
     if (parts !== all) for (const one of own) named.set(one, parts[0] as NamedEndpoint);

@@ -43,8 +43,10 @@ function changesOf(counts: readonly number[], from: number, to: number, depth: n
   const total = sumOf(counts.slice(from, to), (count) => count);
   let best = { score: SIGNIFICANCE, at: 0 };
   for (let at = from + minBins; depth > 0 && at <= to - minBins; at++) {
-    const [before, fraction] = [sumOf(counts.slice(from, at), (count) => count), (at - from) / (to - from)];
-    const [first, second] = [before / fraction, (total - before) / (1 - fraction)];
+    const before = sumOf(counts.slice(from, at), (count) => count);
+    const fraction = (at - from) / (to - from);
+    const first = before / fraction;
+    const second = (total - before) / (1 - fraction);
     const excess = before - total * fraction;
     const score = (excess * excess) / (total * fraction * (1 - fraction));
     if (score > best.score && Math.max(first, second) >= MIN_RATIO * Math.min(first, second)) best = { score, at };

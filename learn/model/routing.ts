@@ -90,7 +90,8 @@ function repeatsByChance(choices: readonly Choice[]): boolean {
 function isUneven(choices: readonly Choice[]): boolean {
   const instances = byInstance(choices).size;
   const size = WINDOW * instances;
-  let [variance, expected] = [0, 0];
+  let variance = 0;
+  let expected = 0;
   for (let end = size; end <= choices.length; end += size) {
     variance += repeatChance(choices.slice(end - size, end)) - 1 / instances;
     expected += (1 - 1 / instances) / size;

@@ -56,11 +56,14 @@ function inOrder(columns: readonly Column[]): readonly Column[] {
 const falseOverlap = (resolution: Micros, samples: number): Micros => resolution * (samples / 6 + Math.sqrt(samples));
 
 function overlapsStage(byRequest: CallsByRequest, stage: readonly CallsByRequest[], resolution: Micros): boolean {
-  let [overlap, possible, pairs] = [0, 0, 0];
+  let overlap = 0;
+  let possible = 0;
+  let pairs = 0;
   for (const [request, calls] of sampleOf(byRequest)) {
     const others = stage.flatMap((one) => one.get(request) ?? []);
     if (others.length === 0) continue;
-    const [own, theirs] = [coveredTime(calls), coveredTime(others)];
+    const own = coveredTime(calls);
+    const theirs = coveredTime(others);
     overlap += own + theirs - coveredTime([...calls, ...others]);
     possible += Math.min(own, theirs);
     pairs += Math.min(calls.length, others.length);
@@ -88,7 +91,8 @@ function isAsync(byRequest: CallsByRequest, resolution: Micros): boolean {
 
 /** Returns whether a request succeeded despite these calls, or continued with another call and failed in it. */
 function survives({ isError, calls: all }: Request, calls: readonly Call[]): boolean {
-  const [end, own] = [endOf(calls.at(-1) as Call), new Set(calls)];
+  const end = endOf(calls.at(-1) as Call);
+  const own = new Set(calls);
   return !isError || all.some((call) => !own.has(call) && startOf(call) >= end && lastAttempt(call).isError);
 }
 
@@ -114,7 +118,8 @@ export function stepsOf(
   // A failed request says nothing about the steps after its last call.
   const failed = requests.filter(({ isError }) => isError);
   const lastSteps = failed.map((request) => columns.findLastIndex(([, byRequest]) => byRequest.has(request)));
-  const [steps, deferred]: [CallStep[], CallStep[]] = [[], []];
+  const steps: CallStep[] = [];
+  const deferred: CallStep[] = [];
   let stage: CallsByRequest[] = [];
   for (const [i, [target, byRequest]] of columns.entries()) {
     const complete = [...byRequest].filter(([request]) => !request.isError);

@@ -38,7 +38,8 @@ function mayBeHeld(jobs: readonly Job[], size: number, { sampling, resolution }:
 
 /** Returns the threads if `cores` may be held during calls. With the estimate, the cores saturate long before them. */
 function possibleThreads(jobs: readonly Job[], cores: number, options: StatedOptions): Range | undefined {
-  const [waiting, own] = [sumOf(jobs, waitOf), sumOf(jobs, ownOf)];
+  const waiting = sumOf(jobs, waitOf);
+  const own = sumOf(jobs, ownOf);
   if (waiting === 0 || !mayBeHeld(jobs, cores, options)) return undefined;
   return { value: Math.ceil(4 * cores * (1 + waiting / Math.max(1, own))), low: cores, high: Infinity };
 }

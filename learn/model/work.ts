@@ -66,7 +66,8 @@ function latencyOf(
   const attempts = requests.flatMap((request) => context.clientSpans.get(request) ?? []);
   const network = attempts.length > requests.length / 2 ? delayOf(networkTimes(attempts, context.queued)) : undefined;
   if (own === undefined || network === undefined) return own ?? network;
-  const [larger, mean] = [own.mean > network.mean ? own : network, own.mean + network.mean];
+  const larger = own.mean > network.mean ? own : network;
+  const mean = own.mean + network.mean;
   return { ...larger, mean, text: scaledDistribution(larger.text, mean / larger.mean) };
 }
 
@@ -91,7 +92,8 @@ export function learnComponent(named: NamedComponent, capacity: Capacity, contex
       calls: callsOf(named, endpoint, context),
     };
   });
-  const [queue, hitRate] = [type === 'workers' ? address : undefined, context.layout.caches.hitRates.get(component)];
+  const queue = type === 'workers' ? address : undefined;
+  const hitRate = context.layout.caches.hitRates.get(component);
   const isQueueShared = context.layout.sharedQueues.has(component);
   return { name, type, note: noteOf(named), capacity, endpoints, queue, isQueueShared, hitRate };
 }

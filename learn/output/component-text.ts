@@ -64,7 +64,8 @@ function workLines(
 /** A store has no `latency`, so that is added to its service time. */
 function storeTime({ serviceTime, latency }: LearnedEndpoint): FittedTime {
   if (latency === undefined || latency.mean === 0) return serviceTime;
-  const [larger, mean] = [latency.mean > serviceTime.mean ? latency : serviceTime, latency.mean + serviceTime.mean];
+  const larger = latency.mean > serviceTime.mean ? latency : serviceTime;
+  const mean = latency.mean + serviceTime.mean;
   return { ...larger, mean, text: scaledDistribution(larger.text, mean / larger.mean) };
 }
 

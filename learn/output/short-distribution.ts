@@ -13,12 +13,14 @@ const REPORTED = [0.5, 0.95, 0.99];
 
 function quantileOf(points: Points, fraction: number): Micros {
   const next = points.findIndex(([at], i) => i > 0 && at >= fraction);
-  const [[from, low], [to, high]] = [points[next - 1] as Point, points[next] as Point];
+  const [from, low] = points[next - 1] as Point;
+  const [to, high] = points[next] as Point;
   return low + ((high - low) * (fraction - from)) / (to - from);
 }
 
 function momentsOf(points: Points): readonly [mean: number, meanSquare: number] {
-  let [mean, meanSquare] = [0, 0];
+  let mean = 0;
+  let meanSquare = 0;
   for (const [i, [to, high]] of points.slice(1).entries()) {
     const [from, low] = points[i] as Point;
     mean += ((to - from) * (low + high)) / 2;
@@ -30,7 +32,8 @@ function momentsOf(points: Points): readonly [mean: number, meanSquare: number] 
 /** Returns the largest difference as a multiple of its tolerance. Times below the mean are compared with the mean. */
 function distance(original: Points, points: Points): number {
   if (points.some(([, time], i) => time < (points[i - 1]?.[1] ?? 0))) return Infinity;
-  const [[mean, meanSquare], own] = [momentsOf(original), momentsOf(points)];
+  const [mean, meanSquare] = momentsOf(original);
+  const own = momentsOf(points);
   const missAt = (fraction: number, least: Micros): number => {
     const time = quantileOf(original, fraction);
     return Math.abs(quantileOf(points, fraction) - time) / Math.max(time, least);

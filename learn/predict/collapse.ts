@@ -46,7 +46,8 @@ export const isMinority = (collapsed: number, runs: number): boolean => collapse
 /** Bisects the loads up to `from`, which is known to collapse if `isKnown`. Returns Infinity if none collapses. */
 function lowestLoad(collapses: (load: number) => boolean, from: number, isKnown: boolean): number {
   if (!isKnown && !collapses(from)) return Infinity;
-  let [low, high] = [from / 3, from];
+  let low = from / 3;
+  let high = from;
   for (let step = 0; step < SEARCH.steps; step++) {
     const middle = (low + high) / 2;
     if (collapses(middle)) high = middle;

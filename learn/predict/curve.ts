@@ -29,7 +29,8 @@ export function latencyCurve(
       const valuesOf = (runs: readonly Measurement[], metric: Metric): readonly number[] =>
         runs.flatMap(({ rows }) => rows.find(({ name }) => name === clients)?.metrics[metric] ?? []);
       const rangeOf = (metric: Metric): Range | undefined => {
-        const [own, values] = [valuesOf(centre, metric), valuesOf(all, metric)];
+        const own = valuesOf(centre, metric);
+        const values = valuesOf(all, metric);
         if (own.length === 0) return undefined;
         return { value: mean(own), low: Math.min(...values), high: Math.max(...values) };
       };

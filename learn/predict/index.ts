@@ -98,7 +98,8 @@ export function predict(design: Design, question: Question, simulate: Simulate):
     const short = withLoadFor(one, length);
     return { design: short, load, runs: runner.runs(short, load, replications) };
   };
-  const [usual, others] = [sampleOf(centre), ends.map(sampleOf)];
+  const usual = sampleOf(centre);
+  const others = ends.map(sampleOf);
   // The recording has none of the faults and actions of the design.
   const written = undisturbed(withParams(design, {}));
   const replay = needsReplay ? runner.runs(withLoadFor(written, length), 1, replications) : usual.runs;

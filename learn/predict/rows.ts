@@ -83,7 +83,8 @@ export function predictedRows(
   replay: readonly Measurement[],
   recording: Design['recorded'] = {},
 ): readonly PredictedRow[] {
-  const [ends, replays] = [runs.ends.map(bySubject), bySubject(replay)];
+  const ends = runs.ends.map(bySubject);
+  const replays = bySubject(replay);
   const all = [runs.centre, ...runs.ends];
   const light = countCollapsed(all.flat(), runs.light) > 0 ? runs.light : undefined;
   const isTypical = isMinority(runs.collapsedRuns, runs.centre.length);
@@ -99,7 +100,8 @@ export function predictedRows(
         centre,
         ends.flatMap((end) => intervalOf(metric, end.get(key)) ?? []),
       );
-      const [real, model] = [own?.metrics[metric], replayed[metric]];
+      const real = own?.metrics[metric];
+      const model = replayed[metric];
       const { low, high } =
         real === undefined || model === undefined ? range : withModelError(metric, range, real, model);
       const most =

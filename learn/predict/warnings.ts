@@ -100,7 +100,8 @@ export function warningsOf(design: Design, simulated: Design, findings: Findings
     ...replayWarning(rows),
   ];
   if (simulated.run < MUCH_SHORTER * design.run) {
-    const [short, full] = [durationText(simulated.run), durationText(design.run)];
+    const short = durationText(simulated.run);
+    const full = durationText(design.run);
     const message = `each run lasts ${short} instead of ${full} to save time, which widens the ranges. For the full length, use orrery predict --param duration=${full}`;
     warnings.push({ code: 'shortened', message });
   }

@@ -48,7 +48,8 @@ export function loadedTime(design: Design): Micros {
 
 /** Returns the highest total rate divided by the mean, if the peaks of all open-loop clients coincide. */
 export function peakToMean(design: Design): number {
-  let [peak, mean] = [0, 0];
+  let peak = 0;
+  let mean = 0;
   for (const { values } of clientGroups(design)) {
     const { rate = [], until = Infinity } = values as ClientValues;
     const end = Math.min(until, WARM_UP + loadedTime(design));

@@ -36,7 +36,8 @@ function usualCallees(hops: readonly Hop[], keyOf: (span: Span) => string): Read
 export function findLostCallees(unanswered: readonly Hop[], answered: readonly Hop[]): number {
   if (unanswered.length === 0) return 0;
   const spanned = answered.filter(({ attempt }) => attempt.hasSpan);
-  const [byRoute, byAddress] = [usualCallees(spanned, routeOf), usualCallees(spanned, addressOf)];
+  const byRoute = usualCallees(spanned, routeOf);
+  const byAddress = usualCallees(spanned, addressOf);
   let lost = 0;
   for (const { from, attempt } of unanswered) {
     const hasAddress = (from.peer ?? from.destination) !== undefined;

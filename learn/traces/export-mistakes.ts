@@ -15,7 +15,8 @@ const UNITS = [
 const TOO_FAST = 20;
 
 function unitMistake(spans: readonly Span[]): readonly string[] {
-  const [start, duration] = [medianOf(spans.map((span) => span.start)), medianOf(spans.map(durationOf))];
+  const start = medianOf(spans.map((span) => span.start));
+  const duration = medianOf(spans.map(durationOf));
   const [unit] =
     UNITS.find(([, us, most]) => start * us >= DATES.from && start * us < DATES.to && duration < most) ?? [];
   const effect = 'If so, all rates and times are wrong: correct the export.';

@@ -136,7 +136,8 @@ function spanAround(
   const last = children.reduce((a, b) => (b.span.end > a.span.end ? b : a)).span;
   const { instance } = [last, parent].find((span) => span?.service === usual.service) ?? usual;
   const { lead, tail } = template.byInstances.get(instancesOf(instance, children)) ?? template.margins;
-  const [first, end] = [firstStart(children), last.end + tail];
+  const first = firstStart(children);
+  const end = last.end + tail;
   const isTimedByCaller = parent?.kind === 'client' && !parent.isError && last.service === usual.service;
   const start = isTimedByCaller ? Math.min(first, end - durationOf(parent) + transit) : first - lead;
   const { trace, isError } = last;

@@ -175,7 +175,8 @@ class RequestBuilder {
     const { span } = node;
     const add = (callee: Request, hops: Hop[]): void => {
       const isError = span.isError || (callee.role === 'service' && callee.isError && span.kind === 'unknown');
-      const [start, end] = [span.start + shift, span.end + shift];
+      const start = span.start + shift;
+      const end = span.end + shift;
       const attempt: Attempt = { start, end, isError, hasResponse: span.hasResponse, hasSpan: true, callee };
       request.calls.push({ attempts: [attempt], isAsync });
       hops.push({ from: span, attempt });
@@ -207,7 +208,8 @@ class RequestBuilder {
  */
 function calleesBelow(node: SpanNode): readonly SpanNode[] | undefined {
   const includesCalls = node.span.kind === 'producer' || node.span.system !== undefined;
-  const [nested, callees]: [SpanNode[], SpanNode[]] = [[node], []];
+  const nested: SpanNode[] = [node];
+  const callees: SpanNode[] = [];
   for (const { children } of nested) {
     for (const child of children) {
       if (beginsRequest(child)) callees.push(child);

@@ -93,7 +93,8 @@ export function stockTable(options: StockTableOptions): Actor<StockTableState, S
     flows: {
       *sell(sale, ctx) {
         if (isPossible(ctx.state, sale)) {
-          const [now, lock] = [ctx.clock.monotonic, `${sale.article}/${sale.row}`];
+          const now = ctx.clock.monotonic;
+          const lock = `${sale.article}/${sale.row}`;
           const wait = Math.max(0, (ctx.state.locked.get(lock) ?? now) - now);
           ctx.update(({ locked }) => void locked.set(lock, now + wait + lockTime));
           ctx.observe('lock wait', wait);

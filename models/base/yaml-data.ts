@@ -96,7 +96,8 @@ class Validator {
     if (!isScalar(node) && !isCollection(node)) return { values: 1, depth: 0 };
     if (level > MAX_DEPTH) this.reject(positionOf(node), TOO_DEEP);
     if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
-    let [values, depth] = [1, 0];
+    let values = 1;
+    let depth = 0;
     const keys = new Set<unknown>();
     for (const item of isCollection(node) ? node.items : []) {
       for (const child of isPair(item) ? [item.key, item.value] : [item]) {

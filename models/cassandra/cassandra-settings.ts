@@ -214,7 +214,8 @@ function checkStrategy(strategy: ReplicationStrategy | undefined, { nodes, place
   const believed = strategy.places;
   if (believed === undefined) return;
   for (const { id } of nodes) {
-    const [own, other] = [places[id], believed[id]];
+    const own = places[id];
+    const other = believed[id];
     if (own?.datacentre !== other?.datacentre || own?.rack !== other?.rack)
       throw new ConfigError(
         `cassandra.places.${id}`,

@@ -48,6 +48,7 @@ function compare(a: RowCell, b: RowCell): Order {
   if (a === null || b === null) return ordered(a === null ? 0 : 1, b === null ? 0 : 1);
   if (a.at !== b.at) return ordered(a.at, b.at);
   if ((a.value === null) !== (b.value === null)) return a.value === null ? 'after' : 'before';
-  const [one, other] = [canonicalJson(a.value), canonicalJson(b.value)];
+  const one = canonicalJson(a.value);
+  const other = canonicalJson(b.value);
   return one === other ? ordered(a.takenAt, b.takenAt) : ordered(one, other);
 }

@@ -98,7 +98,8 @@ export function* readView(
 function inOrder(rows: readonly FoundRow[], { order }: RowView<unknown>): readonly FoundRow[] {
   const placeOf = ({ key, value }: FoundRow): string | number => (order === undefined ? key : order(value));
   return rows.toSorted((a, b) => {
-    const [one, other] = [placeOf(a), placeOf(b)];
+    const one = placeOf(a);
+    const other = placeOf(b);
     return one === other ? (a.key < b.key ? -1 : 1) : one < other ? -1 : 1;
   });
 }

@@ -37,7 +37,8 @@ export function rangeRequestHeaders(
   if (stored?.pieces === undefined || partFrom(stored.pieces, stored.headers, headers) !== undefined) return again;
   const plain = revalidationHeaders(headers, undefined);
   if (rangeIn(headers['range'], stored.pieces.length) !== undefined) return { ...plain, ...theirs };
-  const [missing, tag] = [missingIn(stored.pieces), strongTag(stored.headers)];
+  const missing = missingIn(stored.pieces);
+  const tag = strongTag(stored.headers);
   const { range: _, ...whole } = plain;
   if (missing === undefined || tag === undefined) return whole;
   return { ...whole, range: `bytes=${missing.first}-${missing.last}`, 'if-range': tag };

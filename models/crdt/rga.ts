@@ -47,7 +47,8 @@ function visible<T>({ elements, deleted }: RgaState<T>): string[] {
   for (const [id, { after }] of Object.entries(elements)) appendTo(children, after, id);
   // Push the oldest sibling first, so that the newest is popped first.
   const earliestFirst = (a: string, b: string): number => {
-    const [one, other] = [elements[a] as RgaElement<T>, elements[b] as RgaElement<T>];
+    const one = elements[a] as RgaElement<T>;
+    const other = elements[b] as RgaElement<T>;
     return one.counter - other.counter || (one.replica < other.replica ? -1 : 1);
   };
   const order: string[] = [];

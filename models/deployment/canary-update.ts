@@ -55,10 +55,8 @@ export function canaryUpdate(options: CanaryUpdateOptions): CanaryUpdate {
       };
       const excess = next.stable + next.canary - (replicas + surge);
       if (spare === 0 || excess <= 0) return next;
-      const [old, fresh] = [
-        { instances: next.stable, ready: stable.ready },
-        { instances: next.canary, ready: canary.ready },
-      ];
+      const old = { instances: next.stable, ready: stable.ready };
+      const fresh = { instances: next.canary, ready: canary.ready };
       const fromIncoming = isGrowing ? removable(fresh, old, excess, least) : removable(old, fresh, excess, least);
       const fromCanary = isGrowing ? fromIncoming : excess - fromIncoming;
       return { stable: next.stable - (excess - fromCanary), canary: next.canary - fromCanary };

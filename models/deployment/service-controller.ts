@@ -248,7 +248,8 @@ class Controller {
   }
 
   private *order(i: number, version: string, ctx: ControllerContext): Flow {
-    const [server, options] = [this.server(i), { timeout: TIMEOUT }];
+    const server = this.server(i);
+    const options = { timeout: TIMEOUT };
     // An instance that does not respond leaves all the same. It gets the order when it responds again.
     if (ctx.state.servers[i]?.responds === true) {
       const call =
@@ -291,7 +292,8 @@ class Controller {
     let due = ctx.clock.monotonic + Math.round((every * (i + 1)) / this.settings.servers.length);
     let process = ctx.processOf(this.server(i));
     let isStopping = false;
-    let [version, delayedUntil] = [ctx.state.servers[i]?.version, 0];
+    let version = ctx.state.servers[i]?.version;
+    let delayedUntil = 0;
     for (let failures = 0; ; due = Math.max(due + every, ctx.clock.monotonic)) {
       yield* ctx.sleep(Math.max(0, due - ctx.clock.monotonic));
       if (process.status() === 'ended' || version !== ctx.state.servers[i]?.version)

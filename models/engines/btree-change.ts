@@ -204,7 +204,8 @@ export class TreeChange {
    * if they were merged into the left one.
    */
   private levelLeaves(left: number, right: number): string | undefined {
-    const [a, b] = [this.leafAt(left), this.leafAt(right)];
+    const a = this.leafAt(left);
+    const b = this.leafAt(right);
     const keys = [...a.keys, ...b.keys];
     const values = [...a.values, ...b.values];
     if (keys.length <= this.shape.leafRows) {
@@ -220,7 +221,8 @@ export class TreeChange {
 
   /** Redistributes or merges two sibling branches, like `levelLeaves`. `between` is their separator key. */
   private levelBranches(left: number, right: number, between: string): string | undefined {
-    const [a, b] = [this.branchAt(left), this.branchAt(right)];
+    const a = this.branchAt(left);
+    const b = this.branchAt(right);
     const keys = [...a.keys, between, ...b.keys];
     const children = [...a.children, ...b.children];
     if (children.length <= this.shape.fanOut) {

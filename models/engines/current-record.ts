@@ -21,7 +21,8 @@ export const writeCurrent = <R extends Numbered>(disk: Pick<EngineDisk, 'write'>
 
 /** Returns the latest readable version, or undefined if there is none. */
 export function readCurrent<R extends Numbered>(disk: Pick<EngineDisk, 'read'>, name: string): R | undefined {
-  const [even, odd] = [disk.read<R>(fileFor(name, 0)), disk.read<R>(fileFor(name, 1))];
+  const even = disk.read<R>(fileFor(name, 0));
+  const odd = disk.read<R>(fileFor(name, 1));
   return (even?.serial ?? 0) > (odd?.serial ?? 0) ? even : odd;
 }
 

@@ -136,7 +136,8 @@ function* mergeBlocks(host: Host, blocks: readonly Block[]): EngineWork {
   const series = new Map<string, readonly SampleChunk[]>();
   for (const block of blocks)
     for (const [name, chunks] of block.series) series.set(name, [...(series.get(name) ?? []), ...chunks]);
-  const [from, before] = [(blocks[0] as Block).from, (blocks.at(-1) as Block).before];
+  const from = (blocks[0] as Block).from;
+  const before = (blocks.at(-1) as Block).before;
   const block = blockFrom({ from, before, series });
   yield samplesIn(block);
   yield* replaceBlocks(host, { removed: blocks, added: [block] });

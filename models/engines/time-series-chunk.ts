@@ -83,7 +83,9 @@ export function encodeSamples(start: number, samples: readonly Sample[], span = 
       putDifference(writer, next - delta);
       window = putXor(writer, [(bits[0] ^ last[0]) >>> 0, (bits[1] ^ last[1]) >>> 0], window);
     }
-    [before, delta, last] = [time, next, bits];
+    before = time;
+    delta = next;
+    last = bits;
   }
   return { start, samples: samples.length, firstBits, bits: writer.bits, words: writer.words };
 }

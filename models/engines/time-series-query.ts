@@ -23,7 +23,8 @@ export function counterIncrease(samples: readonly Sample[], window: RateWindow):
   const { from, to } = window;
   numberWithin(to, 'counterIncrease.to', { above: from });
   const within = samples.filter(([time]) => time > from && time <= to);
-  const [first, last] = [within[0], within.at(-1)];
+  const first = within[0];
+  const last = within.at(-1);
   if (first === undefined || last === undefined || within.length < 2) return undefined;
   let grown = 0;
   for (const [i, [, value]] of within.entries()) {

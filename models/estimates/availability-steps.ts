@@ -129,7 +129,8 @@ function downtime(whole: number, measured: MeasuredAvailability | undefined): Es
     number,
     number,
   ];
-  const [median, worst] = [(middle + next) / 2, years.at(-1) as number];
+  const median = (middle + next) / 2;
+  const worst = years.at(-1) as number;
   const text = `${timeText(mean)}, median ${timeText(median)}, worst ${timeText(worst)}`;
   return { ...step, measured: { value: mean, text, years } };
 }

@@ -265,8 +265,10 @@ function addItem(
     const formula = `${countText(daily)} × ${countText(each)} ÷ 86,400 s`;
     return note(`${name}: ${what}`, (daily * each) / DAY, rateText, formula);
   };
-  const [writes, reads] = [perSecond('writes'), perSecond('reads')];
-  const [bytes, kept] = [readSize(size, `${field}.size`), readShare(share, `${field}.share`)];
+  const writes = perSecond('writes');
+  const reads = perSecond('reads');
+  const bytes = readSize(size, `${field}.size`);
+  const kept = readShare(share, `${field}.share`);
   sum.writes += writes;
   sum.reads += reads;
   sum.readBytes += reads * kept * bytes;

@@ -34,7 +34,8 @@ export interface KeyStoreProtocol {
   forget(payload: { readonly person: string }): Record<never, never>;
 }
 
-const [KEY, FORGOTTEN] = ['key/', 'forgotten/'];
+const KEY = 'key/';
+const FORGOTTEN = 'forgotten/';
 
 /**
  * Creates a store of per-person encryption keys for crypto-shredding. To erase a person's data, send `forget` to this

@@ -172,7 +172,9 @@ export interface ProjectionProtocol extends ComponentProtocol {
 
 type ProjectionContext<V> = Context<ProjectionState<V>>;
 
-const [KEPT, VIEW, FOLLOWED] = ['kept', 'view', 'followed'];
+const KEPT = 'kept';
+const VIEW = 'view';
+const FOLLOWED = 'followed';
 
 /**
  * Creates a projection, the read model of CQRS, which builds a queryable view from an event store and can rebuild it

@@ -140,7 +140,8 @@ export function replicatedDatabase(
     onReplicaLoss,
   });
   const manager = new TransactionExecutor(options, replicatedLog(settings), 'replicatedDatabase');
-  const [replica, store] = [replicaHandlers(settings), transactionHandlers(manager)];
+  const replica = replicaHandlers(settings);
+  const store = transactionHandlers(manager);
   const dispatch = requestDispatcher(settings, {
     asPrimary: (asked, ctx) => manager.ask(asked, ctx as unknown as StoreContext),
     asReplica(asked, ctx) {

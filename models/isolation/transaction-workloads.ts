@@ -125,7 +125,8 @@ export function transfers(given: TransfersOptions): NextTransaction {
     const from = random.int(accounts.length);
     const to = (from + 1 + random.int(accounts.length - 1)) % accounts.length;
     const amount = 1 + random.int(maxAmount);
-    const [payer, payee] = [accounts[from] as string, accounts[to] as string];
+    const payer = accounts[from] as string;
+    const payee = accounts[to] as string;
     return {
       f: 'transfer',
       input: { from: payer, to: payee, amount },

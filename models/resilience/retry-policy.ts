@@ -65,7 +65,8 @@ export function retryPolicy(options: RetryPolicyOptions): Policy<RetryState> {
       const { ctx, update, named } = host;
       if (budget !== undefined) update((state) => (state.budget = budget.deposit(state.budget)));
       ctx.count('retry.calls');
-      let [wait, pause]: [Micros, Micros] = [0, 0];
+      let wait: Micros = 0;
+      let pause: Micros = 0;
       for (let n = 1; ; n++) {
         try {
           const attempt = call({ ...scope, attempt: scope.attempt + n - 1 });

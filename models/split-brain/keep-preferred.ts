@@ -24,7 +24,8 @@ export function keepPreferred(options: KeepPreferredOptions): SplitBrainResolver
   return {
     name: 'keep-preferred',
     survives(split) {
-      const [view, side] = [preferred(split.view), preferred(split.side)];
+      const view = preferred(split.view);
+      const side = preferred(split.side);
       return view.length === 0 ? isMajority(split) : side.length > 0 && isMajority({ view, side });
     },
   };

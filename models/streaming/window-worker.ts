@@ -218,7 +218,8 @@ const patternOperator = (pattern: EventPattern): StreamOperator => ({
   },
   advance: ({ matching }, watermark) =>
     matchPattern(pattern, matching as PatternState, watermark).map(({ key, events }) => {
-      const [first, last] = [events[0], events.at(-1)] as [TimedEvent, TimedEvent];
+      const first = events[0] as TimedEvent;
+      const last = events.at(-1) as TimedEvent;
       return { key, start: first.time, end: last.time, value: 1 };
     }),
 });

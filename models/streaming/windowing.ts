@@ -30,7 +30,8 @@ export function tumblingWindows(size: Duration): Windowing {
  * them. `every` must not exceed `size`.
  */
 export function slidingWindows(size: Duration, every: Duration): Windowing {
-  const [length, step] = [parsePeriod(size, 'slidingWindows.size'), parsePeriod(every, 'slidingWindows.every')];
+  const length = parsePeriod(size, 'slidingWindows.size');
+  const step = parsePeriod(every, 'slidingWindows.every');
   if (step > length)
     throw new ConfigError(
       'slidingWindows.every',

@@ -83,7 +83,8 @@ function maximal(versions: readonly ClockedVersion[]): ClockedVersions {
 }
 
 function byText(a: ClockedVersion, b: ClockedVersion): number {
-  let [one, other] = [textOf(a.clock), textOf(b.clock)];
+  let one = textOf(a.clock);
+  let other = textOf(b.clock);
   // Different values can have equal clocks if two updates got the same actor and counter.
   if (one === other) [one, other] = [canonicalJson(a.value), canonicalJson(b.value)];
   return one < other ? -1 : one > other ? 1 : 0;

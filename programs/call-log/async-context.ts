@@ -177,7 +177,8 @@ export class AsyncContext implements AsyncTracker {
       if (state === undefined) return;
       const ownOf = (context?: Context): readonly LoggedCall[] =>
         context?.previous?.filter((call) => hasMade(state.created, call)) ?? [];
-      const [direct, read] = [ownOf(this.current), ownOf(this.running.get(this))];
+      const direct = ownOf(this.current);
+      const read = ownOf(this.running.get(this));
       // The responses to a batch are handed out by the callback of the last one.
       const own = read.length === 0 || direct.some((call) => read.includes(call)) ? direct : read;
       // V8 also calls this hook when a promise is resolved with another that is still pending.

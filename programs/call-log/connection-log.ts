@@ -201,7 +201,8 @@ export class ConnectionLog {
     const [, code, message] = /\0VERROR\0C(\w{5})\0M([^\0]*)/.exec(bytes) ?? [];
     if (code === undefined) return;
     const { statement, context } = this.prepared;
-    const [text, result] = [loggedText(statement.replace(/\s+/g, ' ')), readable(`ERROR ${code}: ${message}`) ?? code];
+    const text = loggedText(statement.replace(/\s+/g, ' '));
+    const result = readable(`ERROR ${code}: ${message}`) ?? code;
     const call = this.client.begin({ kind: 'request', ...this.place, name: 'PREPARE', text, result }, context);
     this.client.out(() => this.client.end(call, 'error'));
     this.prepared = undefined;

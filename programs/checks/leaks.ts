@@ -115,7 +115,8 @@ const isGrowth = (connections: readonly Connection[]): boolean =>
 
 function leakedConnections(run: EndedRun, life: Incarnation): Leaks {
   const { name, machine } = life;
-  const [outgoing, recent] = [outgoingOf(run, name), run.view.now - run.within];
+  const outgoing = outgoingOf(run, name);
+  const recent = run.view.now - run.within;
   return [...new Set(outgoing.map(({ peer }) => peer))].flatMap((address) => {
     const all = outgoing.filter(({ peer }) => peer === address);
     if (all.filter(({ usage }) => usage.openedAt >= recent).length < GROWTH.recent) return [];

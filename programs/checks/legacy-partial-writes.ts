@@ -176,7 +176,8 @@ class PartialWrites {
 
   /** A write may depend on a field or a flag that all successes have had. */
   private isTypical(failed: Exchange): boolean {
-    const [own, models] = [fieldsOf(failed), this.models.get(routeOf(failed))?.map(fieldsOf) ?? []];
+    const own = fieldsOf(failed);
+    const models = this.models.get(routeOf(failed))?.map(fieldsOf) ?? [];
     return [...(models[0] ?? [])].every(
       ([path, value]) => !value || Boolean(own.get(path)) || models.some((model) => !model.get(path)),
     );

@@ -128,7 +128,8 @@ export function trackingCalls(
       datagram() {},
       ...watcher,
       tap(end) {
-        const [next, server] = [watcher?.tap(end), names.get(end.peer)];
+        const next = watcher?.tap(end);
+        const server = names.get(end.peer);
         if (server === undefined || end.peerTag !== undefined) return next;
         const tracker = new CallTracker(world.named(server));
         trackers.set(end, tracker);

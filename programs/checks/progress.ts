@@ -45,7 +45,9 @@ function stoppedProgram(run: EndedRun, firstFaultAt: Micros): Problem | undefine
 export function requiredFrom(run: EndedRun, healedAt: Micros): Micros {
   const lives = [...run.cluster.running.values()];
   if (lives.some(({ name }) => run.world.named(name).awaitsRestart) || awaitsTimeout(run)) return Infinity;
-  let [start, end, longest] = [0, -1, 0];
+  let start = 0;
+  let end = -1;
+  let longest = 0;
   for (const { at, until } of run.view.faults) {
     if (at > end) start = at;
     // An instantaneous fault has no end of its own.

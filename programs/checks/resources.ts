@@ -52,7 +52,8 @@ function mayHaveRemoved(one: Exchange, life: Life, ancestors: ReadonlySet<string
   // A cache can still serve a resource after its deletion.
   if (one.status !== undefined && endOf(one) < (isDelete ? creation.start : from)) return false;
   if (routeOf(one) === routeOf(creation)) return false;
-  const [key, path] = [pathOf(creation), pathOf(one)];
+  const key = pathOf(creation);
+  const path = pathOf(one);
   return (
     isWithin(key, path) ||
     isWithin(one.url.pathname, key) ||
@@ -133,7 +134,8 @@ function problemOf(
   isInDatabase: boolean,
   isStored: boolean,
 ): Problem {
-  const [{ creation }, miss] = [life, life.misses.at(-1) as Exchange];
+  const { creation } = life;
+  const miss = life.misses.at(-1) as Exchange;
   // Data that a service keeps only in Redis may be meant to be temporary.
   const cache = [...run.cluster.running.values()].find(
     ({ name, startedAt }) => !isInDatabase && run.world.named(name).role === 'redis' && startedAt > creation.start,

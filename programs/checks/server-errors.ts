@@ -28,7 +28,8 @@ function problemOf(errors: readonly Exchange[], success: Exchange | undefined, t
   if (error === undefined) return undefined;
   const isProvoked = !triggers.includes('');
   const when = isProvoked ? `, ${success ? 'only ' : ''}${[...new Set(triggers)].sort().join(' or ')}` : '';
-  const [subject, operations] = [error.request.route, [error.operation]];
+  const subject = error.request.route;
+  const operations = [error.operation];
   return {
     sentence: `${subject} responds with ${outcomeText(error)} without any fault${when}`,
     kind: 'server error',

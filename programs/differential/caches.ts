@@ -60,7 +60,8 @@ const fieldsOf = ({ exchange }: Reading): ReadonlyMap<string, unknown> =>
   cellsOf(isOk(exchange) ? { '': jsonOf(exchange?.body ?? '') ?? exchange?.body } : { status: exchange?.status });
 
 function differingFields(a: Reading, b: Reading): string[] {
-  const [x, y] = [fieldsOf(a), fieldsOf(b)];
+  const x = fieldsOf(a);
+  const y = fieldsOf(b);
   return [...new Set([...x.keys(), ...y.keys()])].filter((path) => x.get(path) !== y.get(path));
 }
 

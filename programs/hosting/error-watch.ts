@@ -48,7 +48,8 @@ const RULES: Readonly<Record<string, Rules>> = {
 /** A successful health check outweighs this many later errors. */
 const ERRORS_PER_HEALTH_CHECK = 2;
 
-const [MAX_REQUEST, MAX_RESPONSE] = [80, 200];
+const MAX_REQUEST = 80;
+const MAX_RESPONSE = 200;
 
 const clipped = (text: string, width: number): string => truncate(text, width, width);
 

@@ -120,7 +120,8 @@ class LoggedRequest {
 
   waits(why: string, sessions: readonly string[], isLock: boolean): void {
     const { note } = this.#recording;
-    const [reason, holders] = [truncated(why, MAX_REASON), sessions.slice(0, MAX_HOLDERS)];
+    const reason = truncated(why, MAX_REASON);
+    const holders = sessions.slice(0, MAX_HOLDERS);
     const isHeld = holders.length > 0;
     this.#wait = { at: this.#ctx.trueTime, reason, ...(isLock && { isLock }), ...(isHeld && { holders }) };
     this.#entry.waits = [...(this.#entry.waits ?? []).slice(0, MAX_WAITS - 1), this.#wait];

@@ -98,7 +98,8 @@ const hasEnded = ({ exitCode, signal }: ProgramState): boolean => exitCode !== n
 
 /** @throws ConfigError if the step fails. */
 export function runStep(step: SetupStep, machine: string, place: PlaceStep, onProgress: () => void): StepResult {
-  const [own, log] = [new StepRun(step), new InputLog()];
+  const own = new StepRun(step);
+  const log = new InputLog();
   const program = { ...step.start, records: [], onHostRead: log.add.bind(log) };
   let save!: ReturnType<PlaceStep>;
   let mask: World['mask'];

@@ -10,7 +10,8 @@ const FREE_CALLS = 4_096;
 /** A program can pause after each step. */
 const CALLS_PER_STEP = 128;
 /** The limits of a pause. */
-const [SHORTEST, LONGEST] = [20, 5_000];
+const SHORTEST = 20;
+const LONGEST = 5_000;
 const GROWTH = 1 / 32;
 /** The work after which a loop is considered to poll. The host has to execute all of it for each loop that does. */
 const PATIENCE = 500_000;

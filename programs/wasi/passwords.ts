@@ -4,7 +4,8 @@ import { nextSalt, passwordHash } from '../os/passwords/hashing.ts';
 import { ERRNO } from './abi.ts';
 import type { Call, WasiContext } from './descriptor.ts';
 
-const [BCRYPT_KEY, BCRYPT_SALT] = [72, 16];
+const BCRYPT_KEY = 72;
+const BCRYPT_SALT = 16;
 const NONE = new Uint8Array();
 
 /** The address and the length of some bytes. */

@@ -3,15 +3,21 @@ import { ERRNO } from './abi.ts';
 import { isClock, type Clock } from './clock.ts';
 import type { Call, WasiContext } from './descriptor.ts';
 
-const [SUBSCRIPTION_SIZE, EVENT_SIZE] = [48, 32];
-const [CLOCK, READ, WRITE] = [0, 1, 2];
+const SUBSCRIPTION_SIZE = 48;
+const EVENT_SIZE = 32;
+const CLOCK = 0;
+const READ = 1;
+const WRITE = 2;
 const ABSOLUTE = 1;
 const NOT_READY = -1;
 
 /** A process has one thread, so it has at most one poll in progress. */
 export function pollCall(context: WasiContext, clock: Clock): Call {
   const { memory, descriptors } = context;
-  let [subscriptions, events, count, result] = [0, 0, 0, 0];
+  let subscriptions = 0;
+  let events = 0;
+  let count = 0;
+  let result = 0;
   /** The due time of each subscription to a clock. */
   const deadlines: number[] = [];
 

@@ -48,7 +48,9 @@ function isSum(
     const [rest, n] = next;
     const count = Math.floor(rest / unit);
     if (!Number.isInteger(rest) || count < 0 || count > n) continue;
-    const [least, most, state] = [between(0, count), between(n - count, n), rest * sums.length + n];
+    const least = between(0, count);
+    const most = between(n - count, n);
+    const state = rest * sums.length + n;
     if (rest === least || rest === most) return true;
     if (rest < least || rest > most || (rest - least) % (strides[n] as number) !== 0 || seen.has(state)) continue;
     if (seen.add(state).size > MAX_STEPS) return undefined;
@@ -70,7 +72,8 @@ const distinctAdds = (unit: number): Check =>
       .toReversed();
     let open: Operation[] = [];
     let earlier: Operation | undefined;
-    let [settled, skipped] = [0, 0];
+    let settled = 0;
+    let skipped = 0;
     const isSettled = (add: Operation): boolean => earlier !== undefined && precedes(add, earlier);
     const isLater = (one: Operation): boolean => earlier === undefined || precedes(earlier, one);
     for (const read of reads) {
@@ -82,7 +85,8 @@ const distinctAdds = (unit: number): Check =>
       settled += sumOf(open.filter(isSettled));
       open = open.filter((add) => !isSettled(add));
       const adds = open.filter(({ invoked }) => invoked < read.completed);
-      const [value, before] = [Number(read.output ?? 0), Number(earlier?.output ?? 0)];
+      const value = Number(read.output ?? 0);
+      const before = Number(earlier?.output ?? 0);
       const answers = [
         isSum(value - settled, adds, (add) => precedes(add, read), unit),
         isSum(value - before, adds, (add) => isLater(add) && precedes(add, read), unit),

@@ -9,7 +9,8 @@ const wordsIn = (text: string): readonly string[] => text.match(/\n *|\s+|[{}[\]
 
 /** Returns the diff. Adjacent words with the same status are merged into one change. */
 export function wordChanges(before: string, after: string): readonly WordChange[] {
-  const [a, b] = [wordsIn(before), wordsIn(after)];
+  const a = wordsIn(before);
+  const b = wordsIn(after);
   const common = commonLengths(a, b);
   const changes: { text: string; is: WordChange['is'] }[] = [];
   const note = (text: string, is: WordChange['is']): void => {
@@ -17,9 +18,11 @@ export function wordChanges(before: string, after: string): readonly WordChange[
     if (last?.is === is) last.text += text;
     else changes.push({ text, is });
   };
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < a.length || j < b.length) {
-    const [removed, added] = [a[i], b[j]];
+    const removed = a[i];
+    const added = b[j];
     if (removed !== undefined && removed === added) {
       note(removed, 'kept');
       i++;

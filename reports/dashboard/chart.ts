@@ -75,7 +75,8 @@ function axes({ axis, unit }: Panel, { x, y, right, bottom, bins }: Scale): Mark
 function markerLines(markers: readonly Marker[], { x, bottom }: Scale): readonly Markup[] {
   let free = 0;
   return markers.map(({ kind, text, at, until }, i) => {
-    const [from, to] = [x(at), x(until ?? at)];
+    const from = x(at);
+    const to = x(until ?? at);
     const middle = Math.max(from, free);
     const hasCapacity = middle - from <= 2 * MARKER_GAP;
     if (hasCapacity) free = middle + MARKER_GAP;

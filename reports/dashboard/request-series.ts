@@ -51,7 +51,8 @@ function errorRates({ offered, successful, failed }: Counts<readonly number[]>):
   const lastLoaded = offered.findLastIndex((count) => count > 0);
   const usual = sum(offered) / offered.filter((count) => count > 0).length;
   return failed.map((count, bin) => {
-    let [errors, ended] = [count, count + (successful[bin] ?? 0)];
+    let errors = count;
+    let ended = count + (successful[bin] ?? 0);
     if (count === 0) return ended === 0 ? null : 0;
     for (let i = bin - 1; bin >= lastLoaded && i >= 0 && ended < usual / 2; i--) {
       errors += failed[i] ?? 0;

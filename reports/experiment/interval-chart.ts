@@ -37,14 +37,16 @@ export function intervalChart(
   if (drawn.length === 0) return html``;
   const all = drawn.flatMap(({ points }) => points);
   const top = Math.max(...all.map(high), 0);
-  const [low, up] = [Math.min(0, ...all.map(({ mean }) => mean)), top === 0 ? 1 : top];
+  const low = Math.min(0, ...all.map(({ mean }) => mean));
+  const up = top === 0 ? 1 : top;
   const values = [...new Set(all.map(({ x }) => x))].sort((a, b) => a - b);
   const share = shareAlong(values);
   const right = WIDTH - MARGIN.right;
   const across = (x: number): number => MARGIN.left + share(x) * (right - MARGIN.left);
   const down = (y: number): number =>
     HEIGHT - MARGIN.bottom - ((y - low) / (up - low)) * (HEIGHT - MARGIN.top - MARGIN.bottom);
-  const [left, base] = [MARGIN.left, HEIGHT - MARGIN.bottom];
+  const left = MARGIN.left;
+  const base = HEIGHT - MARGIN.bottom;
   const ticks = values.length > MOST_TICKS ? [values[0] as number, values.at(-1) as number] : values;
   const names = drawn.length > 1 ? namesAtEnds(drawn, down) : [];
   const width = WIDTH + Math.ceil(Math.max(0, ...names.map(({ name }) => name.length)) * NAME.letter);
@@ -71,7 +73,8 @@ export function intervalChart(
  */
 function shareAlong(values: readonly number[]): (x: number) => number {
   const spread = (scale: (x: number) => number): ((x: number) => number) => {
-    const [from, to] = [scale(values[0] as number), scale(values.at(-1) as number)];
+    const from = scale(values[0] as number);
+    const to = scale(values.at(-1) as number);
     return (x) => (scale(x) - from) / (to - from || 1);
   };
   const widestGap = (share: (x: number) => number): number =>

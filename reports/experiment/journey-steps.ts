@@ -17,7 +17,8 @@ export interface JourneyStep extends Omit<AvailabilityResult, 'calm'> {
 export type Outcome = 'unharmed' | 'hurt' | 'partly' | 'down';
 
 /** Success rates below which the service counts as down, and from which it counts as fully up. */
-const [ALMOST_NONE, ALMOST_ALL] = [0.1, 0.99];
+const ALMOST_NONE = 0.1;
+const ALMOST_ALL = 0.99;
 
 /** Returns the losses other than failed requests, such as sessions that were logged out. */
 export const costsOf = ({ counted: { alerts: _alerts, ...costs } }: FaultTrial): Readonly<Record<string, number>> =>

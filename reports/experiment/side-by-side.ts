@@ -9,7 +9,10 @@ import { formatVerdictCounts, formatMetric, paramText } from './metric-text.ts';
 
 const WIDTH = 560;
 const HEIGHT = 170;
-const [LEFT, RIGHT, TOP, BOTTOM] = [64, 10, 14, 22];
+const LEFT = 64;
+const RIGHT = 10;
+const TOP = 14;
+const BOTTOM = 22;
 
 type Line = readonly [values: readonly (number | null)[], className: string];
 
@@ -167,7 +170,8 @@ function pairFigure({ name, secondIs, difference }: ComparedMetric, first: Repli
     .filter(([a, b]) => Number.isFinite(a) && Number.isFinite(b))
     .slice(0, MOST_PAIRS);
   if (pairs.length === 0) return html``;
-  const [low, high] = [Math.min(...pairs.flat()), Math.max(...pairs.flat())];
+  const low = Math.min(...pairs.flat());
+  const high = Math.max(...pairs.flat());
   const { width, height, left, right, top, bottom } = PAIR;
   const y = (value: number): number =>
     Math.round((bottom - ((value - low) / (high - low || 1)) * (bottom - top)) * 10) / 10;

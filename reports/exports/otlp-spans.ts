@@ -102,7 +102,8 @@ function within(spans: readonly RunSpan[], conventions: Conventions, from: Micro
 /** `origin` is in ms since the Unix epoch, and `salt` has 16 hexadecimal digits. */
 function spanEncoder(conventions: Conventions, origin: number, salt: string): (span: RunSpan) => string {
   const { parents, roots } = conventions;
-  const [high, low] = [parseInt(salt.slice(0, 8), 16), parseInt(salt.slice(8), 16)];
+  const high = parseInt(salt.slice(0, 8), 16);
+  const low = parseInt(salt.slice(8), 16);
   const hex = (word: number): string => (word >>> 0).toString(16).padStart(8, '0');
   // Multiplication by an odd number is a bijection, so the ids are unique. Viewers abbreviate an id to its start.
   const spanId = (index: number): string => hex(Math.imul(index + 1, 0x9e3779b9) ^ high) + hex(low);

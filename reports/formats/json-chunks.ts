@@ -24,7 +24,8 @@ export function* jsonChunks(value: unknown, form: Form, depth: number): Generato
     size += text.length;
     if (size < PIECE) continue;
     yield piece.join('');
-    [piece, size] = [[], 0];
+    piece = [];
+    size = 0;
   }
   yield piece.join('');
 }

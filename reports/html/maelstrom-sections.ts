@@ -21,7 +21,8 @@ export function maelstromSection(result: RunResult): Markup | '' {
 }
 
 /** The number of lines shown for each node, and their maximum length. */
-const [MOST_LINES, LONGEST_LINE] = [200, 500];
+const MOST_LINES = 200;
+const LONGEST_LINE = 500;
 /** With more lines than this in total, the nodes start collapsed. */
 const MOST_OPEN = 30;
 

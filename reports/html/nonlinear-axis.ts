@@ -19,7 +19,8 @@ const MOST_BENT = 90;
 /** Creates an axis on which all `instants` are distinguishable. There must be at least one. */
 export function nonlinearAxis(instants: readonly Micros[]): NonlinearAxis {
   const marks = [...new Set(instants)].sort((a, b) => a - b);
-  const [from, to] = [marks[0] ?? 0, marks.at(-1) ?? 0];
+  const from = marks[0] ?? 0;
+  const to = marks.at(-1) ?? 0;
   const bent = marks.length <= MOST_BENT;
   const places = [0];
   for (let i = 1; i < marks.length; i++) {
@@ -32,7 +33,8 @@ export function nonlinearAxis(instants: readonly Micros[]): NonlinearAxis {
     if (at >= to) return 1;
     let i = 1;
     while ((marks[i] as Micros) < at) i++;
-    const [before, after] = [marks[i - 1] as Micros, marks[i] as Micros];
+    const before = marks[i - 1] as Micros;
+    const after = marks[i] as Micros;
     const share = (at - before) / (after - before);
     return ((places[i - 1] as number) + share * ((places[i] as number) - (places[i - 1] as number))) / all;
   };

@@ -20,7 +20,10 @@ import { instant } from '../../explain/base/quantity.ts';
 import { readerOf, type TraceReader } from '../../explain/facts/trace-reader.ts';
 
 const WIDTH = 1_000;
-const [LEFT, RIGHT, TOP, BOTTOM] = [110, 24, 20, 24];
+const LEFT = 110;
+const RIGHT = 24;
+const TOP = 20;
+const BOTTOM = 24;
 const ROW = 42;
 const HALF = 6;
 /** The average width of a label character. */
@@ -78,7 +81,8 @@ class Figure {
     const { from, to } = this.axis;
     return this.result.faults.flatMap(({ id, at, until = NEVER, effects }, i) => {
       if (effects === 0 || at > to || until < from) return [];
-      const [left, right] = [this.x(at), this.x(until)];
+      const left = this.x(at);
+      const right = this.x(until);
       const tall = this.height - TOP - BOTTOM;
       const place = `x="${left}" y="${TOP}" width="${Math.max(1, Math.round(right - left))}" height="${tall}"`;
       const band = new Markup(`<rect ${place} class="band hue-${i % FAULT_HUES}"/>`);
@@ -110,7 +114,8 @@ class Figure {
 
   private bar(bar: ExplainedOperation, label: Markup | undefined): Markup {
     const { op, standing, certain, point } = bar;
-    const [left, y] = [this.x(op.invokedAt), this.y(op)];
+    const left = this.x(op.invokedAt);
+    const y = this.y(op);
     const right = Math.max(left + 3, this.x(this.end(op)));
     const closed = hasResponse(op) ? 'Z' : '';
     const outline = `M${right} ${y - HALF}H${left}V${y + HALF}H${right}${closed}`;

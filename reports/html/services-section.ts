@@ -44,7 +44,8 @@ export function withServices(page: PageData, result: RunResult): PageData {
   if (trace === undefined) return extended;
   const key = relatedRequests(result).filter(({ row }) => row > 0);
   const highlighted = [...page.highlighted, ...key.flatMap(({ row }) => readerOf(trace).causes(row, 3))];
-  const [first, last] = [key[0], key.at(-1)];
+  const first = key[0];
+  const last = key.at(-1);
   if (first === undefined || last === undefined || headline(result).verdict?.witness?.isFinalState !== true)
     return { ...extended, highlighted };
   const until = last.endedAt ?? last.at;

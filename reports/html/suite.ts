@@ -152,7 +152,8 @@ const topicLinks = (topics: readonly Topic<ReportEntry>[]): Markup =>
 function startingPoints(entries: Entries, groupOf: GroupOf): Markup | false {
   const tagged = entries.filter(({ tags }) => tags?.some((tag) => tag.toLowerCase() === START_HERE));
   const cards = groupVariants(tagged, groupOf).map((variants) => {
-    const [[broken], [fix]] = [inCategory(variants, 'expected-failure'), inCategory(variants, 'passed')];
+    const [broken] = inCategory(variants, 'expected-failure');
+    const [fix] = inCategory(variants, 'passed');
     const first = broken ?? (variants[0] as ReportEntry);
     return html`<li>
       <h3>${titleLink(first)}</h3>
@@ -176,7 +177,8 @@ function topicCards(entries: Entries, groupOf: GroupOf): readonly Markup[] {
   const pairs: Markup[] = [];
   const singles: Markup[] = [];
   for (const variants of groupVariants(entries, groupOf)) {
-    const [broken, correct] = [inCategory(variants, 'expected-failure'), inCategory(variants, 'passed')];
+    const broken = inCategory(variants, 'expected-failure');
+    const correct = inCategory(variants, 'passed');
     if (broken.length === 0 || correct.length === 0) singles.push(...variants.map((entry) => suiteCard(entry)));
     else {
       pairs.push(

@@ -6,6 +6,7 @@ import { LogReader, type LogEntry } from './log-entries.ts';
 export function recordedLog({ trace, nodes }: RunResult): readonly LogEntry[] {
   if (trace === undefined) return [];
   const services = new Set(nodes.filter(({ service }) => service !== undefined).map(({ id }) => id));
-  const [log, rows] = [new LogReader((node) => services.has(node)), readerOf(trace)];
+  const log = new LogReader((node) => services.has(node));
+  const rows = readerOf(trace);
   return trace.at.flatMap((_, i) => log.entry(rows.row(i + 1)) ?? []);
 }

@@ -212,7 +212,8 @@ class Router {
       const [near, far] = down ? [y, y + height] : [x, x + width];
       return [leaves === forward ? far : near, this.#port(box, i, layer)];
     };
-    const [begin, end] = [side(link.from, true), side(link.to, false)];
+    const begin = side(link.from, true);
+    const end = side(link.to, false);
     const passed = (this.#layout.arrows[i] ?? []).flatMap(({ layer, middle }): Point[] => {
       const near = starts[layer] as number;
       const ends: Point[] = [
@@ -254,7 +255,8 @@ class Router {
   #path(points: readonly Point[]): string {
     let path = `M${this.#text(points[0] as Point).join(' ')}`;
     for (let i = 1; i < points.length; i++) {
-      const [from, to] = [points[i - 1] as Point, points[i] as Point];
+      const from = points[i - 1] as Point;
+      const to = points[i] as Point;
       const half = (from[0] + to[0]) / 2;
       const bend = [this.#text([half, from[1]], from[0]), this.#text([half, to[1]], to[0]), this.#text(to)].flat();
       path += i % 2 === 1 ? `C${bend.join(' ')}` : `L${this.#text(to).join(' ')}`;
@@ -273,7 +275,7 @@ class Router {
     const isAfter = (link: MapLink): boolean => this.#layer(other(link)) > layer;
     const mine = this.#links[arrow] as MapLink;
     const comesFrom = (link: MapLink): number => {
-      const [way] = [this.#layout.arrows[this.#links.indexOf(link)] ?? []];
+      const way = this.#layout.arrows[this.#links.indexOf(link)] ?? [];
       const next = link.from === box ? way[0] : way.at(-1);
       return (next ?? this.#layout.boxes[other(link)])?.middle ?? 0;
     };

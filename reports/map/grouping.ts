@@ -31,7 +31,8 @@ export function groupedMap(map: MapData, grouping: Grouping, expanded: ReadonlyS
   });
   const links = new Map<string, MapLink>();
   for (const link of map.links) {
-    const [from, to] = [boxOf[link.from] as number, boxOf[link.to] as number];
+    const from = boxOf[link.from] as number;
+    const to = boxOf[link.to] as number;
     const known = links.get(`${from} ${to}`);
     const sum = (series: 'sent' | 'ended' | 'bad'): number[] => added(known?.[series], link[series]);
     links.set(`${from} ${to}`, { ...link, from, to, sent: sum('sent'), ended: sum('ended'), bad: sum('bad') });

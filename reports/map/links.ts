@@ -41,7 +41,8 @@ export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly C
   const partOf = new Map(parts.flatMap(({ ids }, part) => ids.map((id) => [id, part] as const)));
   const between = new Map<number, LinkTraffic[]>();
   for (const link of links) {
-    const [from, to] = [partOf.get(link.from), partOf.get(link.to)];
+    const from = partOf.get(link.from);
+    const to = partOf.get(link.to);
     if (link.from === link.to || from === undefined || to === undefined) continue;
     const key = from * parts.length + to;
     appendTo(between, key, link);
@@ -62,7 +63,8 @@ export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly C
         if (isReported) return { sent, ended: sent, bad: of(some, 'lost') };
         return { sent, ended: of(some, 'answered', ...FAILURES), bad: of(some, ...FAILURES) };
       };
-      const [from, to] = [Math.floor(key / parts.length), key % parts.length];
+      const from = Math.floor(key / parts.length);
+      const to = key % parts.length;
       const isPackets = isReported && [from, to].some((part) => parts[part]?.role === 'program');
       const { ids } = parts[to] as ComponentNodes;
       const isLoad = !isReported && from !== to && !isControlRole(parts[from]?.role ?? '');

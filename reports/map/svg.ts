@@ -247,7 +247,8 @@ function cellsOf(
   const most = Math.max(...loads.map((load) => load ?? 0));
   const cells = nodes.map((node, i) => {
     const { text, tone, busy = (loads[i] ?? 0) / (most || 1) } = now[i] as NodeSnapshot;
-    const [x, y] = [PAD + (i % across) * (wide + gap), Math.floor(i / across) * (height + gap) - 3];
+    const x = PAD + (i % across) * (wide + gap);
+    const y = Math.floor(i / across) * (height + gap) - 3;
     return html`<g class="cell ${tone}" transform="translate(${x.toFixed(1)} ${y})"
       ><title>${[node.id, loadText(loads[i]), text].filter(Boolean).join(' ')}</title
       ><rect width="${wide.toFixed(1)}" height="${height}" rx="3" /><rect

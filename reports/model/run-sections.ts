@@ -101,7 +101,8 @@ const endedRow = ({ node, at, text }: ProgramExit): Row => ['ended', `${node}  a
  * nothing.
  */
 function endedRows({ result }: RunEntry): Row[] {
-  const [complaints, exits] = [errorLinesIn(result), exitsOf(result)];
+  const complaints = errorLinesIn(result);
+  const exits = exitsOf(result);
   const ended = result.nodes.filter(({ phase }) => phase === 'ended');
   return ended.flatMap(({ id }): Row[] => {
     const exit = exits.findLast(({ node, code }) => node === id && code !== 0);

@@ -35,7 +35,9 @@ const Like = { template: 0, node: 1, pair: 2, instant: 3, left: 4 } as const;
 const SIMILARITIES = Object.values(Like);
 type Similarity = number;
 
-const [ZERO, NINE, POINT] = [48, 57, 46];
+const ZERO = 48;
+const NINE = 57;
+const POINT = 46;
 
 /** Returns the template of a payload and appends its numbers to `numbers`. */
 function parse(text: string, numbers: number[]): string {
@@ -50,7 +52,8 @@ function parse(text: string, numbers: number[]): string {
     }
     if (code < ZERO || code > NINE) continue;
     const from = i;
-    let [number, scale] = [0, 1];
+    let number = 0;
+    let scale = 1;
     for (let digit = code; digit >= ZERO && digit <= NINE; digit = text.charCodeAt(++i)) {
       number = number * 10 + digit - ZERO;
       scale *= 10;
@@ -80,7 +83,8 @@ const NODES = 2 ** 20;
 function rowsBefore(rows: readonly number[], { node, peer }: KnownColumns): readonly Int32Array[] {
   const before = [Like.template, Like.node, Like.pair].map(() => new Int32Array(rows.length));
   const [ofTemplate, ofNode, ofPair] = before as [Int32Array, Int32Array, Int32Array];
-  const [lastOfNode, lastOfPair] = [new Map<number, number>(), new Map<number, number>()];
+  const lastOfNode = new Map<number, number>();
+  const lastOfPair = new Map<number, number>();
   for (let k = 0; k < rows.length; k++) {
     const i = rows[k] as number;
     const where = node[i] as number;
@@ -165,14 +169,17 @@ export function packDetails(
 /** Writes all numbers at one position of a template, using the cheapest predictor. */
 function packPlace(out: VarintWriter, place: number, group: Group, cost: NumberCost): Similarity {
   const { rows, numbers, places } = group;
-  let [best, tried] = [new Float64Array(rows.length), new Float64Array(rows.length)];
-  let [chosen, least]: [Similarity, number] = [Like.template, Infinity];
+  let best = new Float64Array(rows.length);
+  let tried = new Float64Array(rows.length);
+  let chosen: Similarity = Like.template;
+  let least: number = Infinity;
   for (const likeness of SIMILARITIES) {
     for (let k = 0; k < rows.length; k++)
       tried[k] = (numbers[k * places + place] as number) - resembled(group, likeness, k, place);
     const bits = cost.of(tried, rows.length, least);
     if (bits >= least) continue;
-    [chosen, least] = [likeness, bits];
+    chosen = likeness;
+    least = bits;
     [best, tried] = [tried, best];
   }
   for (const difference of best) out.write(difference);

@@ -17,7 +17,9 @@ export class NumberCost {
    */
   of(list: Float64Array, size: number, limit: number): number {
     this.#ensureCapacity(size);
-    const [numbers, counts, slots] = [this.#numbers, this.#counts, this.#slots];
+    const numbers = this.#numbers;
+    const counts = this.#counts;
+    const slots = this.#slots;
     const distinct = this.#count(list, size, limit);
     let bits = distinct * NAMING < limit ? 0 : Infinity;
     for (let i = 0; i < distinct; i++) {
@@ -32,7 +34,10 @@ export class NumberCost {
 
   /** Fills the table and returns the number of distinct values. Stops early if their cost alone reaches the limit. */
   #count(list: Float64Array, size: number, limit: number): number {
-    const [numbers, counts, slots, shift] = [this.#numbers, this.#counts, this.#slots, this.#shift];
+    const numbers = this.#numbers;
+    const counts = this.#counts;
+    const slots = this.#slots;
+    const shift = this.#shift;
     const last = counts.length - 1;
     let distinct = 0;
     for (let i = 0; i < size && distinct * NAMING < limit; i++) {

@@ -29,7 +29,8 @@ export function septetText(bytes: Uint8Array): string {
       waiting = -1;
     } else if ((waiting = PLACES[septet] as number) < 0) codes[size++] = septet;
   };
-  let [bits, count] = [0, 0];
+  let bits = 0;
+  let count = 0;
   for (let i = 0; i < bytes.length; i++) {
     bits = (bits << 8) | (bytes[i] as number);
     count += 8;
@@ -51,7 +52,9 @@ export function septetText(bytes: Uint8Array): string {
 /** Decodes the output of `septetText`. */
 export function septetBytes(text: string): Uint8Array {
   const bytes = new Uint8Array(Math.ceil((text.length * 2 * 7) / 8));
-  let [bits, count, size] = [0, 0, 0];
+  let bits = 0;
+  let count = 0;
+  let size = 0;
   const take = (septet: number): void => {
     bits = ((bits << 7) | septet) & 0x3fff;
     count += 7;

@@ -160,7 +160,11 @@ export function packTrace(trace: TraceData): PackedTrace {
   for (let i = 0; i < rows; i++) out.write((at[i] as number) - (at[i - 1] ?? 0));
   for (const value of kind) out.write(value);
   const expected = new Expected(trace, trace.kinds, rows);
-  const [sends, nodes, causes, labels, peers]: number[][] = [[], [], [], [], []];
+  const sends: number[] = [];
+  const nodes: number[] = [];
+  const causes: number[] = [];
+  const labels: number[] = [];
+  const peers: number[] = [];
   for (let i = 0; i < rows; i++) {
     sends?.push(expected.sendingCode(i, sending[i] as number));
     nodes?.push((node[i] as number) - expected.node(i));

@@ -86,7 +86,8 @@ class Section {
 /** `scrollIntoView` would scroll the page too. */
 function scrollWithinParent(button: HTMLElement | undefined): void {
   if (button === undefined || button.parentElement === null) return;
-  const [inner, outer] = [button.getBoundingClientRect(), button.parentElement.getBoundingClientRect()];
+  const inner = button.getBoundingClientRect();
+  const outer = button.parentElement.getBoundingClientRect();
   button.parentElement.scrollBy(
     Math.min(0, inner.left - outer.left) || Math.max(0, inner.right - outer.right),
     Math.min(0, inner.top - outer.top) || Math.max(0, inner.bottom - outer.bottom),

@@ -181,7 +181,8 @@ export class Diagram {
   }
 
   #carry(event: PointerEvent): void {
-    const [held, geometry] = [this.#held, this.#geometry];
+    const held = this.#held;
+    const geometry = this.#geometry;
     if (held === undefined || geometry === undefined) return;
     const to = movedTo(held, geometry, event.offsetX);
     this.#held = { ...held, to };
@@ -237,10 +238,13 @@ export class Diagram {
     let best = NEAR;
     let row = 0;
     for (let i = 0; i < messages.count; i++) {
-      const [sent, ended] = [messages.sentAt[i] as number, messages.endAt[i] as number];
+      const sent = messages.sentAt[i] as number;
+      const ended = messages.endAt[i] as number;
       if (ended < geometry.view.from || sent > geometry.view.to) continue;
-      const [x1, y1] = [geometry.x(sent), geometry.y(messages.from[i] as number)];
-      const [x2, y2] = [geometry.x(ended), geometry.y(messages.to[i] as number)];
+      const x1 = geometry.x(sent);
+      const y1 = geometry.y(messages.from[i] as number);
+      const x2 = geometry.x(ended);
+      const y2 = geometry.y(messages.to[i] as number);
       const { distance, share } = distanceTo(x, y, x1, y1, x2, y2);
       if (distance >= best) continue;
       best = distance;
@@ -257,7 +261,8 @@ const rowsOf = (strips: readonly Strip[]): number => Math.max(0, ...strips.map((
 /** Sizes the canvas for the device pixel ratio and clears it. */
 export function prepare(canvas: HTMLCanvasElement, context2d: CanvasRenderingContext2D, height: number): void {
   const ratio = window.devicePixelRatio || 1;
-  const [width, tall] = [Math.round(canvas.clientWidth * ratio), Math.round(height * ratio)];
+  const width = Math.round(canvas.clientWidth * ratio);
+  const tall = Math.round(height * ratio);
   if (canvas.width !== width || canvas.height !== tall) {
     canvas.width = width;
     canvas.height = tall;
@@ -275,7 +280,8 @@ function distanceTo(
   x2: number,
   y2: number,
 ): { distance: number; share: number } {
-  const [dx, dy] = [x2 - x1, y2 - y1];
+  const dx = x2 - x1;
+  const dy = y2 - y1;
   const share = Math.max(0, Math.min(1, ((x - x1) * dx + (y - y1) * dy) / Math.max(1e-9, dx * dx + dy * dy)));
   return { distance: Math.hypot(x - x1 - share * dx, y - y1 - share * dy), share };
 }

@@ -22,7 +22,8 @@ export function drawMessages(
 ): readonly number[] {
   const { messages } = scene;
   const isPast = (i: number): boolean => past === undefined || past[messages.endRow[i] as number] === 1;
-  const [strong, faint] = [visible.filter(isPast), visible.filter((i) => !isPast(i))];
+  const strong = visible.filter(isPast);
+  const faint = visible.filter((i) => !isPast(i));
   if (!isDense(faint)) drawLines(canvas, scene, faint, 0.16);
   // The other messages recede behind those of the steps.
   const usual = strong.some((i) => isStrong(scene, i)) ? 0.55 : 1;

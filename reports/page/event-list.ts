@@ -226,7 +226,8 @@ export class EventList {
     if (selected === undefined) this.#list.removeAttribute('aria-activedescendant');
     else this.#list.setAttribute('aria-activedescendant', selected.id);
     const statusLine = element('events-said', HTMLElement);
-    const [found, all] = [this.#matching.length, this.#trace.at.length];
+    const found = this.#matching.length;
+    const all = this.#trace.at.length;
     // One event of the simulator can write several rows, such as a delivery and the sends of its handler.
     const text = `${this.#searched === '' && found === all ? '' : `${grouped(found)} of `}${grouped(all)} trace rows`;
     if (statusLine !== undefined && statusLine.textContent !== text) statusLine.textContent = text;

@@ -6,7 +6,10 @@ import { shape, shapeText } from './shapes.ts';
 
 const WIDTH = 520;
 const HEIGHT = 170;
-const [LEFT, RIGHT, TOP, BOTTOM] = [40, 8, 42, 20];
+const LEFT = 40;
+const RIGHT = 8;
+const TOP = 42;
+const BOTTOM = 20;
 
 export function histogramChart({ f, count, from, octavesPerBar, counts, ...quantiles }: LatencyHistogram): HTMLElement {
   const frame = makeElement('div', 'chart');

@@ -2,7 +2,10 @@
 import { makeElement } from './elements.ts';
 
 /** The margins around the plot, in CSS pixels. */
-const [LEFT, RIGHT, TOP, BOTTOM] = [62, 10, 10, 26];
+const LEFT = 62;
+const RIGHT = 10;
+const TOP = 10;
+const BOTTOM = 26;
 /** The minimum space for an axis label. */
 const TICK_WIDTH = 60;
 const TICK_HEIGHT = 32;
@@ -198,7 +201,8 @@ export class LineChart {
     for (const [i, value] of values.entries()) {
       if (typeof value !== 'number') down = false;
       else {
-        const [x, y] = [this.x(at[i] as number), this.y(value)];
+        const x = this.x(at[i] as number);
+        const y = this.y(value);
         if (down) context.lineTo(x, y);
         else context.moveTo(x, y);
         down = true;

@@ -130,7 +130,8 @@ export class MapViewport {
   /** Pans to an element that received the focus from the keyboard. */
   #reveal(element: Element): void {
     if (element === this.#frame || !element.matches(':focus-visible')) return;
-    const [inner, outer] = [element.getBoundingClientRect(), this.#frame.getBoundingClientRect()];
+    const inner = element.getBoundingClientRect();
+    const outer = this.#frame.getBoundingClientRect();
     this.#panBy(
       Math.max(0, outer.left - inner.left) + Math.min(0, outer.right - inner.right),
       Math.max(0, outer.top - inner.top) + Math.min(0, outer.bottom - inner.bottom),

@@ -98,9 +98,11 @@ export class Panes {
   showFound(): void {
     const { found } = this.list;
     const { at } = this.stage.trace;
-    const [first, last] = [found?.at(0), found?.at(-1)];
+    const first = found?.at(0);
+    const last = found?.at(-1);
     if (first === undefined || last === undefined) return;
-    const [from, to] = [at[first - 1] as number, at[last - 1] as number];
+    const from = at[first - 1] as number;
+    const to = at[last - 1] as number;
     const margin = Math.max(1, (to - from) * 0.05);
     this.store.show(from - margin, to + margin);
   }

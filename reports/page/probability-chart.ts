@@ -6,7 +6,10 @@ import { shape, shapeText } from './shapes.ts';
 
 const WIDTH = 900;
 const HEIGHT = 150;
-const [LEFT, RIGHT, TOP, BOTTOM] = [44, 12, 10, 24];
+const LEFT = 44;
+const RIGHT = 12;
+const TOP = 10;
+const BOTTOM = 24;
 
 export function probabilityChart(
   points: readonly InevitabilityPoint[],

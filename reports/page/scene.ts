@@ -125,7 +125,10 @@ const isClients = (i: number, trace: PageTrace, laneOf: Int16Array, clients: Rea
 function messagesOf(page: PageData, trace: PageTrace, laneOf: Int16Array): { messages: Messages; families: Family[] } {
   const { families, of, clients } = familiesOf(page, trace, laneOf);
   const kind = (name: string): number => trace.kinds.indexOf(name);
-  const [send, deliver, drop, hold] = [kind('send'), kind('deliver'), kind('drop'), kind('hold')];
+  const send = kind('send');
+  const deliver = kind('deliver');
+  const drop = kind('drop');
+  const hold = kind('hold');
   const found: number[][] = [];
   const settled = new Set<number>();
   const add = (sendRow: number, endRow: number, fate: number): void => {
@@ -214,7 +217,8 @@ const unquoted = (json: string): string => /^"([\w.:/@+-]+)"$/.exec(json)?.[1] ?
 
 function operationsOf(page: PageData, trace: PageTrace, laneOf: Int16Array): OperationBar[][] {
   const bars: OperationBar[][] = page.lanes.map(() => []);
-  const [invoke, complete] = [trace.kinds.indexOf('invoke'), trace.kinds.indexOf('complete')];
+  const invoke = trace.kinds.indexOf('invoke');
+  const complete = trace.kinds.indexOf('complete');
   const contradiction = new Set(page.contradiction);
   const open = new Map<number, { lane: number; bar: OperationBar }>();
   for (let row = 1; row <= trace.kind.length; row++) {

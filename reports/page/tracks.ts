@@ -15,7 +15,10 @@ type Points = EngineResponse<'track'>['points'];
 
 const WIDTH = 520;
 const HEIGHT = 150;
-const [LEFT, RIGHT, TOP, BOTTOM] = [70, 8, 8, 20];
+const LEFT = 70;
+const RIGHT = 8;
+const TOP = 8;
+const BOTTOM = 20;
 /** The maximum number of distinct strings on an axis. */
 const MOST_TEXTS = 8;
 
@@ -76,7 +79,8 @@ function trackChart(name: string, points: Points, page: PageData): SVGElement {
   const summary = points.slice(-12).map(([at, value]) => `${instant(at)}: ${String(value)}`);
   chart.setAttribute('aria-label', printable(`${name} over time, last values ${summary.join(', ')}`).slice(0, 500));
   for (const fault of page.faults.filter(({ effective }) => effective)) {
-    const [from, to] = [Math.max(start, fault.at), Math.min(end, fault.until)];
+    const from = Math.max(start, fault.at);
+    const to = Math.min(end, fault.until);
     if (to <= from) continue;
     const box = { x: x(from), y: TOP, width: Math.max(1, x(to) - x(from)), height: HEIGHT - TOP - BOTTOM };
     chart.append(shape('rect', { ...box, class: `band hue-${fault.hue}` }));

@@ -81,7 +81,8 @@ function limitText({ value, low, high }: Range, unit: string): string {
 export const saturationText = ({ load }: Saturation): string => limitText(load, '×');
 
 function utilisationText({ value, low, high }: Range): string {
-  const [from, to] = [Math.round(low * 100), Math.round(high * 100)];
+  const from = Math.round(low * 100);
+  const to = Math.round(high * 100);
   return `${busy(value)}${from === to ? '' : ` (${from}–${to})`}`;
 }
 

@@ -13,12 +13,15 @@ interface Span {
 
 /** Returns `12,000 spans in 4,230 traces of 3 services, over 90 s`. */
 export function recordingText(spans: readonly Span[]): string {
-  const [traces, services] = [new Set<string>(), new Set<string>()];
-  let [from, to] = [Infinity, 0];
+  const traces = new Set<string>();
+  const services = new Set<string>();
+  let from = Infinity;
+  let to = 0;
   for (const { trace, service, start, end } of spans) {
     traces.add(trace);
     services.add(service);
-    [from, to] = [Math.min(from, start), Math.max(to, end)];
+    from = Math.min(from, start);
+    to = Math.max(to, end);
   }
   const counts = `${counted(spans.length, 'span')} in ${counted(traces.size, 'trace')} of ${counted(services.size, 'service')}`;
   return `${counts}, over ${length(Math.round(Math.max(0, to - from)))}`;

@@ -26,7 +26,8 @@ export function loadChart(row: PredictedRow, points: readonly CurvePoint[], { lo
     ...ranges.flatMap(({ low, high }) => [low, high]),
     ...DRAWN.map((one) => row.recorded?.[one] ?? 0),
   ]);
-  const [right, base] = [WIDTH - MARGIN.right, HEIGHT - MARGIN.bottom];
+  const right = WIDTH - MARGIN.right;
+  const base = HEIGHT - MARGIN.bottom;
   const x = (factor: number): number => Math.round(MARGIN.left + (factor / end) * (right - MARGIN.left));
   const y = (us: number): number => Math.round(base - share(us) * (base - MARGIN.top));
   const step = niceWidth((end * 1_000) / 8) / 1_000;
@@ -34,7 +35,9 @@ export function loadChart(row: PredictedRow, points: readonly CurvePoint[], { lo
   const lines = DRAWN.map((metric) => {
     const own = points.flatMap(({ load: at, latency }) => (latency[metric] ? [{ at, ...latency[metric] }] : []));
     const along = (key: keyof Range): string[] => own.map((point) => `${x(point.at)},${y(point[key])}`);
-    const [labelled, predicted, recorded] = [own[0], row.predicted[metric], row.recorded?.[metric]];
+    const labelled = own[0];
+    const predicted = row.predicted[metric];
+    const recorded = row.recorded?.[metric];
     return html`<polygon class="band" points="${[...along('high'), ...along('low').reverse()].join(' ')}" />
       <polyline class="curve ${METRIC_NAMES[metric]}" points="${along('value').join(' ')}" />
       ${labelled && html`<text class="name" x="${x(labelled.at)}" y="${y(labelled.high) - 6}">${METRIC_NAMES[metric]}</text>`}

@@ -15,7 +15,8 @@ export function logScale(values: readonly number[]): LogScale {
   const first = Math.floor(Math.log10(min)) - 1;
   const decades = Array.from({ length: Math.ceil(Math.log10(max)) - first + 2 }, (_, i) => Number(`1e${first + i}`));
   const round = decades.flatMap((decade) => [decade, 2 * decade, 5 * decade]);
-  const [from, to] = [round.findLast((one) => one < min) as number, round.find((one) => one > max) as number];
+  const from = round.findLast((one) => one < min) as number;
+  const to = round.find((one) => one > max) as number;
   const within = (all: readonly number[]): readonly number[] => all.filter((one) => one >= from && one <= to);
   return {
     share: (value) => Math.min(1, Math.log(Math.max(value, from) / from) / Math.log(to / from)),

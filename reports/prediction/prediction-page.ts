@@ -47,7 +47,8 @@ const section = (id: string, title: string, hint: string, content: Markup): Mark
 function latencySection(prediction: Prediction, view: View): Markup {
   const charts = (['p50Us', 'p99Us'] as const).map((metric) => {
     const lines = shownRows(prediction, view).flatMap((row) => {
-      const [recorded, value] = [row.recorded?.[metric], row.replayed?.[metric] ?? 0];
+      const recorded = row.recorded?.[metric];
+      const value = row.replayed?.[metric] ?? 0;
       const range = view === 'predicted' ? row.predicted[metric] : { value, low: value, high: value };
       if (range === undefined || range.high === 0) return [];
       if (view === 'predicted' && row.tooFewRequests.includes(metric)) return [];

@@ -24,7 +24,8 @@ export function noReturnText({ points, pointOfNoReturn, complete }: Inevitabilit
 
 /** Describes the sampling: `9 points from 0.0000 s to 6.4224 s, 20 runs each`. */
 export function spanText({ points }: Inevitability): string {
-  const [first, last] = [points[0], points.at(-1)];
+  const first = points[0];
+  const last = points.at(-1);
   if (first === undefined || last === undefined) return '';
   const futures = first.runs === 1 ? '1 run each' : `${first.runs} runs each`;
   return `${points.length} points from ${instant(first.at)} to ${instant(last.at)}, ${futures}`;

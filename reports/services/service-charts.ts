@@ -62,7 +62,8 @@ function subjectOf(
   });
   const latency = latencyOf(logged, bins);
   const errors = ratesPerBin(bins, totalsPerBin(bins, series('service.errors'))).map(compact);
-  const [errorCount, lockWaits] = [metrics.total(ids, 'service.errors'), metrics.total(ids, 'lock.waits')];
+  const errorCount = metrics.total(ids, 'service.errors');
+  const lockWaits = metrics.total(ids, 'lock.waits');
   const status = [role, ...(errorCount > 0 ? [counted(errorCount, 'error response')] : [])].join(', ');
   const waiting = { name: 'requests, mean', values: lockQueue(logged, result, bins) };
   return {

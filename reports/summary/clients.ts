@@ -66,7 +66,8 @@ export function countOutcomes(tallies: readonly OperationTally[], queued = 0): O
   const causes = new Map<string, number>();
   for (const [cause, count] of tallies.flatMap((one) => one.errors))
     causes.set(cause, (causes.get(cause) ?? 0) + count);
-  const [ok, errors] = [sum(tallies.map(successesOf)), sum([...causes.values()])];
+  const ok = sum(tallies.map(successesOf));
+  const errors = sum([...causes.values()]);
   const total = sum(tallies.map(({ count }) => count)) + queued;
   return { total, ok, errors, open: total - ok - errors, errorsByCause: byFrequency([...causes]) };
 }

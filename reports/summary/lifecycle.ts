@@ -47,7 +47,8 @@ function killsOf(
   controllers: readonly string[],
   metrics: NodeMetrics,
 ): KillSummary | undefined {
-  const [outOfMemory, liveness] = [metrics.total(nodes, 'out-of-memory'), metrics.total(controllers, 'killed')];
+  const outOfMemory = metrics.total(nodes, 'out-of-memory');
+  const liveness = metrics.total(controllers, 'killed');
   if (outOfMemory + liveness === 0) return undefined;
   const firsts = [
     ...nodes.flatMap((node) => metrics.counter(node, 'out-of-memory')?.series ?? []),
@@ -114,7 +115,8 @@ export function rolloutOf(node: string, { traffic }: RunResult): RolloutSummary 
     const status = STATUSES.get(stage);
     return status === undefined ? [] : [{ atUs, status }];
   });
-  const [first, last] = [stages[0], stages.at(-1)];
+  const first = stages[0];
+  const last = stages.at(-1);
   if (first === undefined || last === undefined) return undefined;
   const { status, atUs } = stages.find((stage) => stage.status === last.status) ?? last;
   const rollback = stages.find((stage) => stage.status === 'rolling back' || stage.status === 'rolled back');

@@ -29,7 +29,8 @@ export function limitedResources(node: string, metrics: NodeMetrics): readonly L
 
 /** Returns the requests per second that a rate limiter admitted. */
 function admissionRate(node: string, metrics: NodeMetrics): NamedGauge | undefined {
-  const [size, counts] = [metrics.gauge(node, `${RATE_LIMIT}.size`), metrics.counter(node, 'admitted')?.series];
+  const size = metrics.gauge(node, `${RATE_LIMIT}.size`);
+  const counts = metrics.counter(node, 'admitted')?.series;
   if (size === undefined || counts === undefined) return undefined;
   const { bucketUs } = counts;
   const values = counts.values.map((count) => (count * 1e6) / bucketUs);
@@ -38,7 +39,8 @@ function admissionRate(node: string, metrics: NodeMetrics): NamedGauge | undefin
 
 /** Returns the fraction of the capacity that was taken over time. Only the mean and the series are converted. */
 export function shareOf({ busy, size, capacity }: LimitedResource): NamedGauge {
-  const [used, sizes] = [busy.series, size?.series];
+  const used = busy.series;
+  const sizes = size?.series;
   if (used === undefined) return { ...busy, mean: busy.mean / capacity };
   const values = used.values.map((units, i) => {
     const available = sizes?.max[Math.floor((i * used.bucketUs) / sizes.bucketUs)];

@@ -47,7 +47,8 @@ export function resourceGroups(owner: ResourceOwner, run: LoadedRun): readonly R
   const counted = new Set(groups.keys());
   for (const member of owner.resources) {
     const { members, rejections } = groupOf(member.usage);
-    const [limit, rejected] = [qualifiedName(member.usage), metrics.counter(member.node, `${member.name}.rejected`)];
+    const limit = qualifiedName(member.usage);
+    const rejected = metrics.counter(member.node, `${member.name}.rejected`);
     members.push(member);
     if (rejected !== undefined && !counted.has(limit))
       rejections.push({ node: member.node, limit, count: rejected.value, counters: [rejected.name] });

@@ -41,7 +41,8 @@ export function nestingOf(result: RunResult, groups: readonly ResourceGroup[], r
     return names;
   };
   return (outer, inner) => {
-    const [held, awaited] = [outer.summary, inner.summary];
+    const held = outer.summary;
+    const awaited = inner.summary;
     if (held.resource === 'cpu' || held.resource === RATE_LIMIT) return false;
     if (outer.owner === inner.owner)
       return layerOf(held.resource) < layerOf(awaited.resource) && (held.callee ?? awaited.callee) === awaited.callee

@@ -114,7 +114,8 @@ export function whileActive(node: string, run: LoadedRun): LoadedRun {
   if (series === undefined || metrics.gauge(node, 'running') !== undefined) return run;
   const { bucketUs, values } = series;
   const least = MIN_SHARE * durationOf(load);
-  const [first, last] = [values.findIndex((busy) => busy > 0), values.findLastIndex((busy) => busy > 0)];
+  const first = values.findIndex((busy) => busy > 0);
+  const last = values.findLastIndex((busy) => busy > 0);
   const fromUs = first * bucketUs - load.fromUs >= least ? first * bucketUs : load.fromUs;
   const toUs = load.toUs - (last + 1) * bucketUs >= least ? (last + 1) * bucketUs : load.toUs;
   return toUs - fromUs >= least ? { ...run, load: { fromUs, toUs } } : run;

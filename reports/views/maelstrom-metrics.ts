@@ -12,7 +12,8 @@ export interface MaelstromMetric {
 type Figures = ReadonlyMap<string, number | null>;
 
 /** The node that holds the figures of a Maelstrom test, and a figure that every finished test has. */
-const [CLIENTS, SERVER_MESSAGES] = ['clients', 'server msgs per op'];
+const CLIENTS = 'clients';
+const SERVER_MESSAGES = 'server msgs per op';
 
 interface Group {
   readonly name: string;

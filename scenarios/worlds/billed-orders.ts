@@ -121,7 +121,8 @@ const auditor = (
   }
   function* compare(ctx: Context<{ found?: Audit }>): Flow {
     yield* ctx.sleep(at);
-    const [ordered, billed] = [yield* keysIn(orders, 'order/', ctx), yield* keysIn(bills, 'bill/', ctx)];
+    const ordered = yield* keysIn(orders, 'order/', ctx);
+    const billed = yield* keysIn(bills, 'bill/', ctx);
     const missing = [...ordered.keys()].filter((key) => !billed.has(key)).length;
     const surplus = [...billed].reduce((sum, [key, times]) => sum + times - Number(ordered.has(key)), 0);
     ctx.update((state) => void (state.found = { missing, surplus }));
@@ -178,7 +179,8 @@ export const BILLED_ONCE = 'each order is billed once';
 
 /** Returns the orders whose events are still in the outbox or in the queue. */
 function pendingOrders(view: RunView, orders: NodeRef, queue: NodeRef): string[] | undefined {
-  const [unsent, queued] = [rowsOf(view, orders, 'outbox/', () => 1), queuedMessages(queue)(view)?.queued];
+  const unsent = rowsOf(view, orders, 'outbox/', () => 1);
+  const queued = queuedMessages(queue)(view)?.queued;
   return unsent && queued && [...unsent, ...queued];
 }
 

@@ -106,7 +106,8 @@ export const cardShopChecks = (built: CardShop): readonly Check[] => [
     kind: 'history',
     promise: "after settlement, the shop's receivable balance is zero",
     evaluate(view) {
-      const [shop, provider] = [shopOf(view, built), providerOf(view, built)];
+      const shop = shopOf(view, built);
+      const provider = providerOf(view, built);
       if (shop === undefined || provider === undefined)
         return undecided('state-unreadable', 'the shop or the provider is down at the end');
       if (provider.lines.length + provider.files.length > 0)

@@ -167,7 +167,8 @@ const staysRead = (built: Chat): Check =>
     const marks = new Map<string, number>();
     for (const { type, stream, data } of eventsSeen(view, built) ?? []) {
       if (type !== 'marked') continue;
-      const [before = -1, upTo] = [marks.get(stream), Number(data)];
+      const before = marks.get(stream) ?? -1;
+      const upTo = Number(data);
       if (upTo < before) return { sentence: `${stream} was at ${before}, and then at ${upTo}` };
       marks.set(stream, upTo);
     }

@@ -265,7 +265,8 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
     causes: (view) => sentBy(view, built.carrier),
     // An item is sold before its parcel is sent, so a pending order may be sold but not yet shipped.
     effects(view) {
-      const [sold, pending] = [view.state<WarehouseState>(built.stock)?.sold, pendingOrders(view, built)];
+      const sold = view.state<WarehouseState>(built.stock)?.sold;
+      const pending = pendingOrders(view, built);
       const shipped = new Set(sentBy(view, built.carrier));
       return sold && pending && [...sold].filter((order) => shipped.has(order) || !pending.has(order));
     },

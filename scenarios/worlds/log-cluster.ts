@@ -167,7 +167,8 @@ function heldFor(view: RunView, cluster: LogCluster, group: string): QueueConten
   return { queued, dead: [] };
 }
 
-const [BILLING, AUDIT] = ['billing', 'audit'] as const;
+const BILLING = 'billing';
+const AUDIT = 'audit';
 const LOST = 'no acknowledged message is lost';
 const EVERY = 'the audit group receives every message';
 

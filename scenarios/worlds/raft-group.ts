@@ -75,7 +75,8 @@ export function raftGroup({ world, nodes: size, clients: count, duration, ...res
   const keys = ['x', 'y', 'z'];
   const think = exponential({ mean: ms(120) });
   const usual = { store, keys, think, from: rest.from ?? s(1), until: duration - s(1) };
-  const [client, reader] = [kvClient({ ...usual, cas: 0.2 }), kvClient({ ...usual, reads: 1 })];
+  const client = kvClient({ ...usual, cas: 0.2 });
+  const reader = kvClient({ ...usual, reads: 1 });
   const clients = world.refs<Record<never, never>>('c', count);
   for (const [i, ref] of clients.entries()) world.node(ref, { actor: i < (rest.readers ?? 0) ? reader : client });
   if (rest.steps !== undefined) world.node('operator', { actor: raftOperator({ nodes, steps: rest.steps }) });

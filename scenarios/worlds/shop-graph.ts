@@ -39,7 +39,8 @@ export function shopGraph({ world, duration, rate, reviews }: ShopOptions): Shop
     reviews: { servers: 4, threads: THREADS, service: ms(2), calls: [{ to: 'ratings', deadline: s(10) }] },
     ratings: { servers: 4, threads: 8, service: exponential({ mean: ms(10) }) },
   });
-  const [shop, ratings] = [nodes.shop[0], nodes.ratings[0]] as [NodeRef<ServiceProtocol>, NodeRef<ServiceProtocol>];
+  const shop = nodes.shop[0] as NodeRef<ServiceProtocol>;
+  const ratings = nodes.ratings[0] as NodeRef<ServiceProtocol>;
   const actor = client<ServiceProtocol>({
     target: shop,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),

@@ -105,7 +105,8 @@ function loader(target: NodeRef<KvProtocol>, keys: number): Actor<ClientState, N
     workload: openLoop({ gap: Math.floor(LOADED / (2 * keys)), operations: keys }),
     timeout: s(2),
     operation(ctx, n) {
-      const [key, value] = [`k${1 + (n % keys)}`, `${ctx.self.id}-${n}`];
+      const key = `k${1 + (n % keys)}`;
+      const value = `${ctx.self.id}-${n}`;
       return { message: 'put', payload: { key, value }, f: 'write', key, input: value };
     },
   });

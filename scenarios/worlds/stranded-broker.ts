@@ -34,7 +34,8 @@ function blocks(fault: Fault, from: string, to: string): boolean {
       return fault.node === from || fault.node === to;
     case 'partition':
     case 'flapping': {
-      const [a, b] = [sideOf(fault.groups, from), sideOf(fault.groups, to)];
+      const a = sideOf(fault.groups, from);
+      const b = sideOf(fault.groups, to);
       return a >= 0 && b >= 0 && a !== b;
     }
     case 'partition-partial':

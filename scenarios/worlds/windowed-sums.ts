@@ -82,7 +82,8 @@ function isSilent(view: RunView, source: NodeRef): boolean {
 /** A window that is open at the end is pending while all sources make progress. Behind a silent source it never closes, so it is missing. */
 function windowsAreComplete({ sources, workers, sink, lateness }: WindowedSums): Check {
   const options = { name: WINDOW_TOTALS, sources, sink, windowing: WINDOWING };
-  const [strict, withBacklog] = [windowsAddUp(options), windowsAddUp({ ...options, workers, lateness })];
+  const strict = windowsAddUp(options);
+  const withBacklog = windowsAddUp({ ...options, workers, lateness });
   return {
     ...strict,
     begin: (view) => ({

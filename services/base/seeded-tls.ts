@@ -9,7 +9,11 @@ import { testAuthority } from '../../programs/os/tls/authority.ts';
 import { clearOpenSslErrors } from '../../programs/os/tls/openssl-errors.ts';
 import { HEADER, OVERHEAD, TYPE } from '../../programs/os/tls/record-layout.ts';
 
-const [ALERT, SERVER_NAME, X25519, TAG_SIZE, MAX_CLEARTEXT] = [21, 0, 29, 16, 16_384];
+const ALERT = 21;
+const SERVER_NAME = 0;
+const X25519 = 29;
+const TAG_SIZE = 16;
+const MAX_CLEARTEXT = 16_384;
 const MESSAGE = { serverHello: 2, extensions: 8, certificate: 11, verify: 15, finished: 20 } as const;
 
 const hex = (digits: string): Buffer => Buffer.from(digits, 'hex');
@@ -113,7 +117,9 @@ export function seededSession(
   if (hello === undefined || publicKey === undefined) return undefined;
   const privateKey = keyOn('6e');
   const share = Buffer.from(privateKey.export({ format: 'jwk' }).x as string, 'base64url');
-  const [suite, version, keyShare] = [hex('130100'), hex('002b00020304'), hex('00330024001d0020')];
+  const suite = hex('130100');
+  const version = hex('002b00020304');
+  const keyShare = hex('00330024001d0020');
   const sessionId = vector(1, Buffer.from(hello.sessionId, 'latin1'));
   const reply = message(
     MESSAGE.serverHello,

@@ -54,12 +54,15 @@ function declaredAccess(name: keyof typeof APIS, reader: Reader, version: number
 }
 
 export function kafkaDecoder(messages: Messages): Decoder {
-  const [requests, responses] = [new FrameReader(), new FrameReader()];
+  const requests = new FrameReader();
+  const responses = new FrameReader();
   const pending = new Map<number, Call>();
   return {
     fromClient(bytes) {
       for (const reader of framesIn(requests, bytes)) {
-        const [name, version, correlationId] = [API_NAMES.get(reader.int(2)), reader.int(2), reader.int(4)];
+        const name = API_NAMES.get(reader.int(2));
+        const version = reader.int(2);
+        const correlationId = reader.int(4);
         if (name === undefined) throw new Error('unknown API');
         if (name !== 'Produce') {
           let access: Access | undefined;

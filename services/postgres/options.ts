@@ -220,7 +220,8 @@ function checkSettings(given: NonNullable<PostgresOptions['settings']>): Record<
     "an object, such as { lock_timeout: '2s' }",
   );
   const entries = Object.entries(given).map(([key, value]) => {
-    const [name, field] = [key.toLowerCase(), `settings.${key}`];
+    const name = key.toLowerCase();
+    const field = `settings.${key}`;
     expect('settings', key, /^(?!include)[a-z_]\w*(\.[a-z_]\w*)?$/.test(name), 'the name of a setting');
     expect(field, value, name !== 'max_connections', 'no value. Use the option maxConnections');
     expect(

@@ -7,7 +7,8 @@ import { SessionAccess, WITHOUT_CATALOG, type Names } from './sql/access.ts';
 import { sqlName, type SqlName } from './sql/statement-names.ts';
 
 /** The first half of the code in a StartupMessage, and in a request for encryption or cancellation. */
-const [VERSION, SPECIAL] = [3, 1234];
+const VERSION = 3;
+const SPECIAL = 1234;
 
 export const isPostgresStartUp = (bytes: string): boolean =>
   integerAt(bytes, 0, 4) === bytes.length && [VERSION, SPECIAL].includes(integerAt(bytes, 4, 2));

@@ -15,7 +15,8 @@ const withKey = (name: string, key: string | undefined): string =>
 /** A script is named by the start of its SHA-1, whether the client sends its text or its hash. */
 function nameOf(words: readonly string[]): string {
   const [first = '', second = ''] = words;
-  const [name, key] = [first.toUpperCase(), Number(words[2]) > 0 ? words[3] : undefined];
+  const name = first.toUpperCase();
+  const key = Number(words[2]) > 0 ? words[3] : undefined;
   if (/^EVALSHA(_RO)?$/.test(name)) return withKey(`EVAL ${second.slice(0, 7).toLowerCase()}`, key);
   if (/^EVAL(_RO)?$/.test(name))
     return withKey(`EVAL ${createHash('sha1').update(second, 'latin1').digest('hex').slice(0, 7)}`, key);

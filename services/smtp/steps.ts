@@ -5,7 +5,8 @@ const COMMAND = /^(EHLO|HELO|STARTTLS|MAIL|RCPT|DATA|RSET|NOOP|VRFY|QUIT)(?=\s).
 const sendsMail = (): Access => ({ reads: [], writes: ['mail'] });
 
 export function smtpDecoder(messages: Messages): Decoder {
-  const [requests, replies] = [new Unread(), new Unread()];
+  const requests = new Unread();
+  const replies = new Unread();
   const pending: Call[] = [];
   let isInMessage = false;
   return {

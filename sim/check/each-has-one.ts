@@ -50,7 +50,8 @@ export function eachHasOne(options: EachHasOneOptions): Check {
   const { name, cause, effect } = options;
   const verdict = (view: RunView): Verdict => {
     const common = { check: name, kind: 'history' } as const;
-    const [causes, effects] = [options.causes(view), options.effects(view)];
+    const causes = options.causes(view);
+    const effects = options.effects(view);
     if (causes === undefined || effects === undefined)
       return {
         ...common,

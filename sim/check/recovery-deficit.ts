@@ -155,7 +155,8 @@ export class Deficit {
     );
     if (evidence === undefined) return undefined;
     const last = rise.findLast(({ successes }) => successes === evidence.successes) as High;
-    const [outage, after] = [between(beforeRise, last), between(last, now)];
+    const outage = between(beforeRise, last);
+    const after = between(last, now);
     const isOver = apparent.isOver || (after.ok > after.failed && (outage.ok === 0 || failsMoreOften(outage, after)));
     if (!isOver || last.at >= apparent.lastFailure) return { ...apparent, isOver };
     return { ...endingAt(last), isOver, successRate: successRate(outage) };

@@ -232,7 +232,8 @@ function withoutSharedOutages(view: RunView, faultless: readonly Operation[], af
   const outages: [from: Micros, to: Micros][] = [];
   for (const { invokedAt, completedAt } of degraded) {
     if (invokedAt < (view.firstFaultAt ?? 0)) continue;
-    const [last, to] = [outages.at(-1), Math.min(completedAt, view.end) + after];
+    const last = outages.at(-1);
+    const to = Math.min(completedAt, view.end) + after;
     if (last !== undefined && invokedAt - s(1) <= last[1]) last[1] = Math.max(last[1], to);
     else outages.push([invokedAt - s(1), to]);
   }

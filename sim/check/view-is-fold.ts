@@ -56,7 +56,8 @@ export function viewMatchesLog<V, E>(options: ViewMatchesLogOptions<V, E>): Chec
   const { name, view, events } = options;
   const verdict = (run: RunView): Verdict => {
     const common = { check: name, kind: 'history' } as const;
-    const [viewed, logged] = [options.viewed(run), options.logged(run)];
+    const viewed = options.viewed(run);
+    const logged = options.logged(run);
     if (viewed === undefined || logged === undefined)
       return {
         ...common,
@@ -108,7 +109,8 @@ function differencesOf(
 ): (readonly [string, string, string])[] {
   const keys = new Set([...truth.keys(), ...said.keys()]);
   return [...keys].flatMap((key) => {
-    const [a, b] = [said.get(key), truth.get(key)];
+    const a = said.get(key);
+    const b = truth.get(key);
     return a === b ? [] : [[key, a ?? 'nothing', b ?? 'nothing'] as const];
   });
 }

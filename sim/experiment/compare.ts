@@ -71,7 +71,8 @@ const PERCENTILE_ERROR = 1 / 128;
 
 function compareMetric(name: string, a: Replicated, b: Replicated): ComparedMetric {
   const pairs = (a.runs[name] ?? []).map((figure, k) => (b.runs[name]?.[k] ?? NaN) - figure);
-  const [first, second] = [a.figures[name], b.figures[name]] as [Estimate, Estimate];
+  const first = a.figures[name] as Estimate;
+  const second = b.figures[name] as Estimate;
   const paired = estimate(pairs.filter((x) => !Number.isNaN(x)));
   const { n, mean, min, max } = paired;
   if (min === 0 && max === 0) return { name, first, second, difference: paired, secondIs: 'the same' };

@@ -14,7 +14,10 @@ export interface Estimate {
 /** Returns the mean of the values with its confidence interval. If there are no values, every statistic is NaN. */
 export function estimate(figures: readonly number[]): Estimate {
   const n = figures.length;
-  let [mean, squares, min, max] = [0, 0, Infinity, -Infinity];
+  let mean = 0;
+  let squares = 0;
+  let min = Infinity;
+  let max = -Infinity;
   // Welford's algorithm (1962) avoids cancellation even if the mean is large.
   for (const [i, figure] of figures.entries()) {
     const from = figure - mean;

@@ -99,7 +99,8 @@ function scaledAxis(scenario: Scenario, name: string, scale: ParamScale, options
     check(amount);
     return amount;
   };
-  const [from, to] = [bound('from'), bound('to')];
+  const from = bound('from');
+  const to = bound('to');
   const start = from ?? Math.min(scale.start, to ?? Infinity);
   check(start);
   const towards = (load: number, target: number): number => {

@@ -248,7 +248,8 @@ const total = ({ metrics }: RunResult, counter: string): number =>
 
 /** Returns the time from the first request to the last. Clients are idle during the last second of the run. */
 function spanOf({ operations }: RunResult): Micros {
-  const [first, last] = [operations[0], operations.at(-1)];
+  const first = operations[0];
+  const last = operations.at(-1);
   return first === undefined || last === undefined ? 0 : Math.max(1, latencyStart(last) - latencyStart(first));
 }
 

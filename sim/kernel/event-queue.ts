@@ -176,8 +176,11 @@ export class EventQueue {
     if (at <= this.now || !(at < NEVER) || Math.floor(at) !== at || !this.window.staysFar(slot, at)) {
       const { ints } = this.slots;
       const i = slot * INTS;
-      const [kind, node] = [(ints[i + KIND] as number) & 255, ints[i + NODE] as number];
-      const [a, b, c] = [ints[i + A] as number, ints[i + B] as number, ints[i + C] as number];
+      const kind = (ints[i + KIND] as number) & 255;
+      const node = ints[i + NODE] as number;
+      const a = ints[i + A] as number;
+      const b = ints[i + B] as number;
+      const c = ints[i + C] as number;
       this.cancel(handle);
       return this.push(at, kind, node, a, b, c, payload);
     }

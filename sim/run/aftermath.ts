@@ -80,13 +80,16 @@ function persistence(result: RunResult, requests: readonly Operation[], from: Mi
   const stillLow = `goodput is still low ${durationText(Math.round(observedUs / ms(100)) * ms(100))} after the faults`;
   if (observedUs < Math.max(LEAST_OBSERVED * engine.reached, 2 * timeToFail(requests, from)))
     return undecided(`${stillLow}, when the load ends; make the run longer`);
-  const [middle, late] = [from + observedUs / 2, from + (3 * observedUs) / 4];
-  const [before, after] = [backlogIn(result, middle, late), backlogIn(result, late, until)];
+  const middle = from + observedUs / 2;
+  const late = from + (3 * observedUs) / 4;
+  const before = backlogIn(result, middle, late);
+  const after = backlogIn(result, late, until);
   // A backlog on a link has no gauge. It shows as more than a second's worth of messages in flight.
   const isInFlight = network.inFlight > LEAST_BACKLOG + (network.sent * s(1)) / engine.reached;
   if (isInFlight || (before >= LEAST_BACKLOG && after < (1 - DRAINING) * before))
     return undecided(`${stillLow}, but a backlog is draining; make the run longer`);
-  const [earlier, later] = [successesIn(requests, middle, late), successesIn(requests, late, until)];
+  const earlier = successesIn(requests, middle, late);
+  const later = successesIn(requests, late, until);
   if (later - earlier > 3 * Math.sqrt(earlier + later))
     return undecided(`${stillLow}, but it is rising; make the run longer`);
   return { status: 'not recovered', observedUs, ...(showsOverload(result, middle, until) ? {} : { idle: true }) };

@@ -31,14 +31,16 @@ export function compareExpectation(
   verdicts: readonly Verdict[],
   skipped: readonly Named[],
 ): Outcome {
-  const [violated, undecided] = [titlesOf(verdicts, 'violated'), titlesOf(verdicts, 'undecided')];
+  const violated = titlesOf(verdicts, 'violated');
+  const undecided = titlesOf(verdicts, 'undecided');
   const resolve = (name: string): readonly string[] => {
     const found = matching(verdicts, name);
     const broken = titlesOf(found, 'violated');
     return broken.length > 0 ? broken : found.length > 0 ? found.map(({ check }) => check) : [name];
   };
   const names = expected.kind === 'holds' ? { checks: [], also: [] } : expected;
-  const [checks, also] = [names.checks.flatMap(resolve), names.also.flatMap(resolve)];
+  const checks = names.checks.flatMap(resolve);
+  const also = names.also.flatMap(resolve);
   const text =
     expected.kind === 'holds'
       ? 'holds'

@@ -136,7 +136,8 @@ function samplesIn(run: ServedRun, window: FaultWindow): (of: BaselineService) =
 function levelOf(sample: Sample, baseline: BaselineService, faulted: readonly string[]): ClassService['level'] {
   const { late, overall, shard } = baseline;
   const usual = failsMoreOften(late, overall) || isBelow(late, DEGRADED_BELOW * successRate(overall)) ? late : overall;
-  const [rate, usualRate] = [successRate(sample), successRate(usual)];
+  const rate = successRate(sample);
+  const usualRate = successRate(usual);
   if (isWhole(baseline)) {
     // Blocked users send nothing, so a group is measured by the number of its successes.
     if (sample.ok < DOWN_BELOW * late.ok) return 'down';

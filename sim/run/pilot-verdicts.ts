@@ -186,7 +186,8 @@ export function evaluatedPilotRun(
     return { count: () => counts.count(), finish };
   };
   const follow = (faults: readonly Fault[]): void => {
-    [chosen, whenFull] = [faults, undefined];
+    chosen = faults;
+    whenFull = undefined;
     changed?.(faults);
   };
   pilotRun(scenario, options, pilot, follow, evaluating);

@@ -40,7 +40,8 @@ interface Wait {
   readonly seen: Map<string, Set<string>>;
 }
 
-const [MOST_KEPT, MOST_LISTED] = [200, 8];
+const MOST_KEPT = 200;
+const MOST_LISTED = 8;
 
 export const isStatedByStep = ({ after, until }: Fault): boolean => after !== undefined || until !== undefined;
 

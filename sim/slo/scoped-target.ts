@@ -59,7 +59,8 @@ export function scoped<T>(target: Syntax<T>): Syntax<T | ScopedTargets<T>> {
       return Array.isArray(given) ? undefined : (target.parse(given) ?? parseAll(Object.entries(given)));
     const split = typeof given === 'string' ? SCOPE_SEPARATOR.exec(given) : null;
     if (split === null) return target.parse(given);
-    const [value, scopes] = [split.input.slice(0, split.index), split.input.slice(split.index + split[0].length)];
+    const value = split.input.slice(0, split.index);
+    const scopes = split.input.slice(split.index + split[0].length);
     const [window = ''] = FINAL_WINDOW.exec(scopes) ?? [];
     return parseAll(
       scopes

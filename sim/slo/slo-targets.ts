@@ -39,7 +39,8 @@ function windowed<T extends Windowed>(
 ): Combinable<T | readonly T[]> {
   return {
     ...phrase(`${expected}, with an optional window such as \`in every 10s\``, `${pattern}(?:${WINDOW})?`, (found) => {
-      const [target, window] = [make(found), span(found.at(-1)) ?? 0];
+      const target = make(found);
+      const window = span(found.at(-1)) ?? 0;
       if (target === undefined || found.at(-1) === undefined) return target;
       return window > 0 ? { ...target, window } : undefined;
     }),

@@ -86,7 +86,8 @@ export class SpanTracer extends Tracer {
     // The messages of a program are TCP segments.
     if (kind === EventKind.response || parent === 'hidden' || from.nameOfFile !== undefined) return row;
     const isCall = kind === EventKind.request;
-    const [label, body] = [this.label(kind, message, payload), isCall ? (payload as CallOp).payload : payload];
+    const label = this.label(kind, message, payload);
+    const body = isCall ? (payload as CallOp).payload : payload;
     const messageId = isQueue(to.role) ? publishedId(label, body) : undefined;
     // Polls and acknowledgements are part of consuming.
     if (isQueue(to.role) && messageId === undefined && parent === undefined) return row;

@@ -48,7 +48,9 @@ export function checkActor(value: unknown): void {
   if (!Array.isArray(faultPoints) || faultPoints.some((point) => typeof point !== 'string' || point === ''))
     throw new ConfigError(`${where}: faultPoints`, faultPoints, "a list of names, such as ['skip-cache']");
   const handlersIn = (field: string): Handlers => (actor[field] ?? {}) as Handlers;
-  const [on, flows, timers] = [handlersIn('on'), handlersIn('flows'), handlersIn('timers')];
+  const on = handlersIn('on');
+  const flows = handlersIn('flows');
+  const timers = handlersIn('timers');
   const optionalFlows = { ...handlersIn('optionalFlows'), ...handlersIn('doors') };
   for (const steps of [{ init, recover, start } as Handlers, on, timers]) {
     for (const name of Object.keys(steps)) {

@@ -24,7 +24,8 @@ export function assertConserved(world: World, { counters }: MetricsJson): void {
   assertLinksConsistent(network);
   for (const node of world.nodes) {
     const { cpu } = node.used;
-    const [over, of] = [cpu?.accounting.workOverTime, cpu?.accounting.timeOfWork];
+    const over = cpu?.accounting.workOverTime;
+    const of = cpu?.accounting.timeOfWork;
     assert(over === of, `the CPU of ${node.id} violates Little's law: ${over} is not ${of}`);
   }
   assertActorsConserve(world, counters);
@@ -62,7 +63,9 @@ function assertActorsConserve({ nodes }: World, counters: MetricsJson['counters'
     const sumOf = (names: readonly string[]): number =>
       names.reduce((sum, name) => sum + (counted.get(`${id}\0${name}`) ?? 0), 0);
     const { came, left, open } = actor.conservation as ConservationRule<unknown>;
-    const [received, gone, waiting] = [sumOf(came), sumOf(left), open(state)];
+    const received = sumOf(came);
+    const gone = sumOf(left);
+    const waiting = open(state);
     if (received === gone + waiting) continue;
     const entries = `${received} arrived (${came.join(', ')}), ${gone} left (${left.join(', ')}), ${waiting} are open`;
     throw new SimulationError('books', `the conservation rule of ${id} is broken: ${entries}`);

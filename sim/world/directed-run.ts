@@ -90,7 +90,10 @@ export class DirectedRun implements Position {
     dispatch: () => void,
   ): { readonly engine: EngineStatistics; readonly isCut: boolean } {
     const { world } = this;
-    let [events, instant, atInstant, mostAtOneInstant] = [0, -1, 0, 0];
+    let events = 0;
+    let instant = -1;
+    let atInstant = 0;
+    let mostAtOneInstant = 0;
     if (until > limits.maxTime)
       refuse('max-time', `the run would last ${instantText(until)}, more than ${instantText(limits.maxTime)}`);
     this.pending.update(undefined);
@@ -156,7 +159,8 @@ export class DirectedRun implements Position {
       network.dropped++;
       world.traffic?.tick();
       world.traffic?.lost(event.from, event.node, kind, payload);
-      const [from, to] = [world.nodes[event.from] as Node, world.nodes[event.node] as Node];
+      const from = world.nodes[event.from] as Node;
+      const to = world.nodes[event.node] as Node;
       world.trace?.dropped(from, to, { kind, message: a, payload, sizeBytes: 0, index: c, cause }, 'loss');
       this.drops++;
       present.dropped(event.name);

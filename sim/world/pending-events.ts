@@ -155,7 +155,8 @@ export class PendingEvents {
     const instant = (event: PendingEvent): Micros =>
       Math.max(now, event.due, this.soonest(event), this.delayed.has(event) ? next : 0);
     return this.events.toSorted((x, y) => {
-      const [atX, atY] = [instant(x), instant(y)];
+      const atX = instant(x);
+      const atY = instant(y);
       return atX < atY ? -1 : atX > atY ? 1 : rank(x) - rank(y) || x.sequence - y.sequence;
     });
   }

@@ -110,7 +110,8 @@ test.each([
   ['the console', () => console.log('text')],
 ])('%s is no I/O, and finishes', async (_, act) => {
   const main = async (_node, note) => note(await act());
-  const [first, second] = [await notesOf(main), await notesOf(main)];
+  const first = await notesOf(main);
+  const second = await notesOf(main);
   expect([first.length, JSON.stringify(first)]).toEqual([1, JSON.stringify(second)]);
 });
 

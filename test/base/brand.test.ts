@@ -49,7 +49,8 @@ describe('with the engine loaded twice', () => {
   });
 
   test('a histogram merges a histogram from the other copy', () => {
-    const [ours, theirs] = [new here.Histogram(), new there.Histogram()];
+    const ours = new here.Histogram();
+    const theirs = new there.Histogram();
     ours.record(5);
     theirs.record(70_000, 2);
     ours.merge(theirs);
@@ -61,7 +62,8 @@ describe('a subclass of a shared error class', () => {
   class Refusal extends here.ConfigError {}
 
   test('matches its own instances and not those of its base class', () => {
-    const [own, base] = [new Refusal('a', 1, '2'), new here.ConfigError('a', 1, '2')];
+    const own = new Refusal('a', 1, '2');
+    const base = new here.ConfigError('a', 1, '2');
     expect([own instanceof Refusal, own instanceof here.ConfigError, own instanceof there.ConfigError]).toEqual([
       true,
       true,

@@ -47,7 +47,9 @@ describe('deterministic maths', () => {
   });
 
   test('ln, exp and pow agree with the built-in functions to a few ulp', () => {
-    let [worstLn, worstExp, worstPow] = [0, 0, 0];
+    let worstLn = 0;
+    let worstExp = 0;
+    let worstPow = 0;
     for (let i = 1; i < 5_000; i++) {
       const x = i * 0.0137;
       worstLn = Math.max(worstLn, Math.abs(ln(x) - Math.log(x)) / Math.max(Math.abs(Math.log(x)), 2 ** -20));

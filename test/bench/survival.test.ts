@@ -69,11 +69,9 @@ describe('the survival ledger', () => {
   test('gives different designs different code hashes @slow', async () => {
     const names = soundDesigns().map(({ name }) => name);
     expect(names).toContain('lease-drift-fenced');
-    const [one, again, other] = [
-      await codeOf('lease-drift-fenced'),
-      await codeOf('lease-drift-fenced'),
-      await codeOf('canary'),
-    ];
+    const one = await codeOf('lease-drift-fenced');
+    const again = await codeOf('lease-drift-fenced');
+    const other = await codeOf('canary');
     expect(one).toMatch(/^[0-9a-f]{16}$/);
     expect(again).toBe(one);
     expect(other).not.toBe(one);

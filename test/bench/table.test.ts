@@ -145,7 +145,8 @@ describe('the other tables', () => {
   });
 
   test('searches show schedules per second, or the reason for skipping', () => {
-    const [oneWorker, twoWorkers] = [spreadOf([120]), spreadOf([222])];
+    const oneWorker = spreadOf([120]);
+    const twoWorkers = spreadOf([222]);
     const speedUp = spreadOf([1.85, 1.7, 1.9]);
     const lines: readonly SearchLine[] = [
       { table: 'searches', scenario: 'split-brain', oneWorker, twoWorkers, speedUp },

@@ -75,7 +75,8 @@ withHistories('one command checks the folder of labelled histories, and its CPU 
     return { ...run, milliseconds: (user + system) / 1_000 };
   };
   // Take the faster of two runs, because the first has a cold file cache.
-  const [run, again] = [check(), check()];
+  const run = check();
+  const again = check();
   const milliseconds = Math.min(run.milliseconds, again.milliseconds);
   const rows = run.stdout.split('\n');
   told(`${rows.filter((row) => row !== '').at(-1)}: ${milliseconds.toFixed(0)} ms of CPU`);

@@ -173,7 +173,8 @@ describe('each invariant in isolation', () => {
   });
 
   test('two servers must not commit different entries at one index, and none may discard one', () => {
-    const [one, other] = [entries(1), entries(2)];
+    const one = entries(1);
+    const other = entries(2);
     const two = stage()
       .set('n1', server({ term: 2, log: one, commit: 1, applied: 1 }))
       .set('n2', server({ term: 2, log: other, commit: 1, applied: 1 }));
@@ -234,7 +235,8 @@ describe('each invariant in isolation', () => {
 });
 
 test('figure 8: an entry of an earlier term that is committed by counting replicas is lost', () => {
-  const [old, rival] = [entries(1, 2), entries(1, 3)];
+  const old = entries(1, 2);
+  const rival = entries(1, 3);
   const run = new Stage(toyChecks(['s1', 's2', 's3', 's4', 's5']), { nodes: ['s1', 's2', 's3', 's4', 's5'] })
     .set('s1', leader(2, { log: old }))
     .set('s2', server({ term: 2, log: old }))

@@ -130,7 +130,8 @@ export class ToyRaft {
       if (j === i || this.below(3) === 0 || voter.term > term) continue;
       const isFree = voter.term < term || voter.votedFor === null;
       if (!isFree && this.follows('vote once')) continue;
-      const [own, other] = [termOf(candidate.log, candidate.log.length), termOf(voter.log, voter.log.length)];
+      const own = termOf(candidate.log, candidate.log.length);
+      const other = termOf(voter.log, voter.log.length);
       const isRecent = own > other || (own === other && candidate.log.length >= voter.log.length);
       if (!isRecent && this.follows('up to date')) continue;
       this.change(j, { term, role: 'follower', votedFor: name });

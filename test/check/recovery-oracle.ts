@@ -148,8 +148,14 @@ function lastOutage(
   relapse: number,
 ): { first: number; last: number; peakIndex: number } {
   const deficits: number[] = [];
-  let [deficit, peak, trough, troughIndex, first] = [0, 0, 0, -1, 0];
-  let [inProgress, noiseAtPeak, peakIndex] = [0, noise, -1];
+  let deficit = 0;
+  let peak = 0;
+  let trough = 0;
+  let troughIndex = -1;
+  let first = 0;
+  let inProgress = 0;
+  let noiseAtPeak = noise;
+  let peakIndex = -1;
   for (const [i, { change, slow = 0 }] of steps.entries()) {
     deficits.push((deficit += change));
     // A slow request is charged and credited at different times, so bursts of arrivals move the deficit too.
@@ -157,7 +163,11 @@ function lastOutage(
     if (deficit < trough) [trough, troughIndex] = [deficit, i];
     if (deficit <= peak && deficit - trough < relapse + bursts - ROUNDING) continue;
     if (deficit <= peak) first = troughIndex + 1;
-    [peak, trough, troughIndex, peakIndex, noiseAtPeak] = [deficit, deficit, i, i, noise + bursts / 2];
+    peak = deficit;
+    trough = deficit;
+    troughIndex = i;
+    peakIndex = i;
+    noiseAtPeak = noise + bursts / 2;
   }
   if (first === 0 && peak <= noiseAtPeak) return { first, last: -1, peakIndex: -1 };
   return { first, peakIndex, last: deficits.findIndex((value, i) => i >= first && value >= peak - noiseAtPeak) };

@@ -54,7 +54,9 @@ export function randomHistory(seed: number, shape: Shape): Operation[] {
   const busy = new Map<number, Open>();
   const names = Array.from({ length: shape.clients }, (_, c) => c);
   let state: unknown = null;
-  let [written, indefinite, event] = [0, 0, 0];
+  let written = 0;
+  let indefinite = 0;
+  let event = 0;
   let nextName = shape.clients;
   const fresh = (): number => (shape.values === 0 ? ++written : below(shape.values));
   const some = (): unknown => (shape.values !== 0 ? below(shape.values) : chance(15) ? null : 1 + below(written + 1));
@@ -108,11 +110,10 @@ export function randomHistory(seed: number, shape: Shape): Operation[] {
     event++;
     const slot = below(shape.clients);
     const open = busy.get(slot);
-    if (open !== undefined) {
-      if (!open.applied && chance(40)) apply(open);
-      else complete(slot, open);
-      if (shape.alwaysBusy === true && !busy.has(slot)) start(slot);
-    } else start(slot);
+    if (open === undefined) start(slot);
+    else if (!open.applied && chance(40)) apply(open);
+    else complete(slot, open);
+    if (shape.alwaysBusy === true && !busy.has(slot)) start(slot);
   }
   return operations;
 }

@@ -357,7 +357,8 @@ describe('the two decision procedures', () => {
       );
       expect(certain).toBe(ended.length);
       expect(ended.filter(({ id }) => !order.includes(id))).toEqual([]);
-      let [value, latest]: [unknown, number] = [null, -1];
+      let value: unknown = null;
+      let latest: number = -1;
       for (const id of order) {
         const { f, input, output, outcome, invoked, completed } = operations[id]!;
         expect(invoked).toBeLessThan(failing);

@@ -201,7 +201,9 @@ describe('primary-backup', () => {
     inSync: [],
     ...rest,
   });
-  const [none, one, two] = [logOf(), logOf([1, 'a']), logOf([1, 'a'], [1, 'b'])];
+  const none = logOf();
+  const one = logOf([1, 'a']);
+  const two = logOf([1, 'a'], [1, 'b']);
   const acknowledged = (): Stage =>
     stage()
       .set('n2', member(1, two))

@@ -413,7 +413,8 @@ describe('ids', () => {
   });
 
   const layout = (id: unknown) => {
-    const [sequence, generator] = [(id as number) % 10, Math.floor((id as number) / 10)];
+    const sequence = (id as number) % 10;
+    const generator = Math.floor((id as number) / 10);
     return { fields: { sequence: [sequence, 0, 7] as const }, generator };
   };
 

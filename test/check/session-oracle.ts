@@ -12,8 +12,12 @@ import { numbers } from './register-histories.ts';
  */
 export function smallSessions(seed: number, unique: boolean): Operation[] {
   const below = numbers(seed ^ 0x2545f491);
-  const [clients, keys, length] = [2 + below(3), 1 + below(2), 3 + below(5)];
-  const [wild, indefinite, cas] = [[10, 40, 80][below(3)] as number, below(2) * 15, below(3) * 12];
+  const clients = 2 + below(3);
+  const keys = 1 + below(2);
+  const length = 3 + below(5);
+  const wild = [10, 40, 80][below(3)] as number;
+  const indefinite = below(2) * 15;
+  const cas = below(3) * 12;
   const written = new Map<string, unknown[]>();
   const now = new Map<string, unknown>();
   const operations: Operation[] = [];

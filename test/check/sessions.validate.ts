@@ -46,7 +46,8 @@ test('bounded staleness agrees with brute force on 100,000 histories each, in ti
       failed: 5,
       wrong: 50,
     });
-    const [most, versions] = [bruteVersionsBehind(unique), seed % 3];
+    const most = bruteVersionsBehind(unique);
+    const versions = seed % 3;
     const behind = checkVersionsBehind(unique, versions).status;
     if (behind !== (most === undefined ? 'undecided' : most > versions ? 'violated' : 'held'))
       throw new Error(`seed ${seed}: ${behind}, ${most} behind`);

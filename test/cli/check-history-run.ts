@@ -23,7 +23,8 @@ export class HistoryFolder {
   }
 
   async check(...args: string[]): Promise<Answer> {
-    const [out, err]: [string[], string[]] = [[], []];
+    const out: string[] = [];
+    const err: string[] = [];
     const terminal = {
       out: (line: string) => void out.push(line),
       err: (line: string) => void err.push(line),

@@ -27,7 +27,8 @@ describe('orrery sweep', () => {
       '-f',
       'ok',
     ];
-    const [once, again] = [await orrery(...words), await orrery(...words)];
+    const once = await orrery(...words);
+    const again = await orrery(...words);
     expect(once.code).toBe(0);
     expect(once.err).toContain('seed s · lease-drift · 4 configurations × 2');
     const lines = once.out.split('\n');

@@ -155,7 +155,8 @@ describe('a history without processes', () => {
   const event = (type: string, value: string): string => `{:type :${type} :value ${value}}\n`;
   const append = event('invoke', '[[:append 1 4]]') + event('ok', '[[:append 1 4]]');
   const ask = event('invoke', '[[:r 1 nil]]');
-  const [old, fresh] = [event('ok', '[[:r 1 []]]'), event('ok', '[[:r 1 [4]]]')];
+  const old = event('ok', '[[:r 1 []]]');
+  const fresh = event('ok', '[[:r 1 [4]]]');
 
   test.each<[string, string, string | undefined, string]>([
     ['keeps real time', append + ask + old, undefined, 'strict-serializable violated'],

@@ -11,7 +11,8 @@ describe('timestamps', () => {
   test('keep all digits, as strings and in other units', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }), (nanos) => {
-        const [whole, fraction] = [nanos / 1_000n, String((nanos < 0n ? -nanos : nanos) % 1_000n).padStart(3, '0')];
+        const whole = nanos / 1_000n;
+        const fraction = String((nanos < 0n ? -nanos : nanos) % 1_000n).padStart(3, '0');
         const sign = nanos < 0n && whole === 0n ? '-' : '';
         expect(instantOf(String(nanos), PLACES.nanos)).toBe(nanos * 10n ** 9n);
         expect(instantOf(`${sign}${whole}.${fraction}`, PLACES.micros)).toBe(nanos * 10n ** 9n);

@@ -183,7 +183,8 @@ test('invocations by the nemesis are not operations either', async () => {
 });
 
 describe('encodings', () => {
-  const [first, second] = ['да', 'но'];
+  const first = 'да';
+  const second = 'но';
   const text = lines(
     { type: 'invoke', client: 'a', f: 'write', value: first },
     { type: 'ok', client: 'a', f: 'write' },

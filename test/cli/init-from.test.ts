@@ -161,7 +161,8 @@ test('a Prisma project must have a generated client, and the pg adapter for the 
     writeFileSync(join(folder, name), text);
     return prismaCommands(folder, 'add');
   };
-  const [generate, add] = ['npx prisma generate', 'add -E @prisma/adapter-pg@6.1.0'];
+  const generate = 'npx prisma generate';
+  const add = 'add -E @prisma/adapter-pg@6.1.0';
   const schema = 'generator a { provider = "prisma-client-js" } datasource b { provider = "postgresql" }';
   const manifest = (range) => JSON.stringify({ dependencies: { '@prisma/client': range } });
   expect(after('package.json', manifest('^7.0.0'))).toEqual([]);

@@ -95,7 +95,8 @@ test('--into changes its file only if --output names it', async () => {
 test('a custom component keeps its code, also if the filled design is saved in another folder @slow', async () => {
   file('custom.mjs', 'export default () => ({});');
   const text = `uses: { mine: ./custom.mjs }\n${DESIGN.replace('type: server, service time: 5ms', 'type: mine')}`;
-  const [own, output] = [file('custom.yaml', text), join(root, 'other', 'filled.yaml')];
+  const own = file('custom.yaml', text);
+  const output = join(root, 'other', 'filled.yaml');
   mkdirSync(join(root, 'other'));
   const { code, err } = await attempt(['learn', traces, '--into', own, '-o', output, '--no-replay']);
   const { uses, parts } = parseDesign(readFileSync(output, 'utf8'), 'filled').design;

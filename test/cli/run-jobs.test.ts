@@ -113,7 +113,8 @@ describe('several scenarios', () => {
   test('give the same list and index with abridged and with full results @slow @long', () => {
     // One loses a write, one reports node metrics, and one passes.
     const words = ['run', 'split-brain', 'wal-corruption', 'two-tabs*', '--pages', 'quick', '-r', 'list', '-r', 'html'];
-    const [brief, whole] = [orrery(...words), orrery(...words, '-r', 'junit=all.xml')];
+    const brief = orrery(...words);
+    const whole = orrery(...words, '-r', 'junit=all.xml');
     expect(brief.out).toBe(whole.out);
     expect(brief.files['orrery-report/index.html']).toMatch(/held over [1-9][\d,]* operations|acknowledged/);
     expect(brief.files['orrery-report/index.html']).toBe(whole.files['orrery-report/index.html']);

@@ -48,7 +48,8 @@ async function search(line: string, signal?: NodeJS.Signals) {
   const args = `search ${line} --seed x --profile crashes --strategy random --json --pages quick`.split(' ');
   const env = { ...process.env, DELAY: signal === undefined ? '0' : '200' };
   const child = startOrrery(args, { cwd: folder, env });
-  let [out, err] = ['', ''];
+  let out = '';
+  let err = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => void (out += text));
   child.stderr.setEncoding('utf8').on('data', (text: string) => void (err += text));
   const polling = setInterval(() => signal !== undefined && !child.killed && hasShrunk(err) && child.kill(signal), 20);

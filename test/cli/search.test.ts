@@ -175,10 +175,12 @@ describe('orrery search', () => {
     orrery(...common, '--out', 'whole');
     orrery(...common, '--shard', '1/2', '--out', 'parts');
     orrery(...common, '--shard', '2/2', '--out', 'parts');
-    const [first, second] = ['parts/pair-y-crashes-1of2.search.json', 'parts/pair-y-crashes-2of2.search.json'];
+    const first = 'parts/pair-y-crashes-1of2.search.json';
+    const second = 'parts/pair-y-crashes-2of2.search.json';
     const { code, out } = orrery('merge', first, second, '--out', 'merged.search.json');
     expect(code).toBe(1);
-    const [merged, whole] = [summaryIn('merged.search.json'), summaryIn('whole/pair-y-crashes.search.json')];
+    const merged = summaryIn('merged.search.json');
+    const whole = summaryIn('whole/pair-y-crashes.search.json');
     // Each file stores the scenario's path relative to itself.
     const seen = ({ findings, ...rest }: SearchSummary) => ({
       ...rest,

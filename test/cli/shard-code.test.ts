@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { compareShards } from '../../cli/search/shards/shard-code.ts';
 
-const [OLD, NEW] = ['a'.repeat(16), 'b'.repeat(16)];
+const OLD = 'a'.repeat(16);
+const NEW = 'b'.repeat(16);
 const BASELINE = { 'api.js': OLD, 'migrations/1.sql': OLD, PostgreSQL: '16.1' };
 
 const shard = (baseline = {}, uses = {}) => ({

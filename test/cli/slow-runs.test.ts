@@ -42,7 +42,8 @@ test.each([
 ])('with milestones for five minutes, a timeout of %d ms expires after %d ms', (limit, expected) => {
   jest.useFakeTimers();
   const pulse = new Heartbeat();
-  let [passed, expiredAt] = [0, undefined];
+  let passed = 0;
+  let expiredAt = undefined;
   const stop = watch(
     pulse,
     () => limit,

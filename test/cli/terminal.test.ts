@@ -47,7 +47,8 @@ describe('colour', () => {
   });
 
   test('marks an error only if stderr is a terminal @slow', async () => {
-    const [piped, shown] = [open({ stderr: false }), open({ stdout: false })];
+    const piped = open({ stderr: false });
+    const shown = open({ stdout: false });
     for (const terminal of [piped, shown]) await main(['run', 'split-brian'], terminal);
     expect(piped.written.join('')).toMatch(/^orrery: unknown/);
     expect(shown.written.join('')).toContain('\u001b[31morrery:\u001b[39m unknown');

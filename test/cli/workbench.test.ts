@@ -9,7 +9,8 @@ import { temporaryFolder } from '../support/folders.ts';
 const scratch = temporaryFolder('open');
 
 async function orrery(...argv: string[]): Promise<{ code: ExitCode; out: string[]; err: string[] }> {
-  const [out, err]: [string[], string[]] = [[], []];
+  const out: string[] = [];
+  const err: string[] = [];
   const terminal = { out: (text: string) => out.push(text), err: (text: string) => err.push(text), colour: false };
   return { code: await main(argv, terminal), out, err };
 }

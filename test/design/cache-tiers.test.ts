@@ -83,7 +83,9 @@ describe('a cache with a hit rate', () => {
   });
 
   test('warms up exponentially after a flush', () => {
-    const [hitRate, workingSet, lookups] = [0.9, 1_000, 2_000];
+    const hitRate = 0.9;
+    const workingSet = 1_000;
+    const lookups = 2_000;
     let hits = 0;
     function* lookUp(ctx, cache) {
       yield* ctx.call(cache, 'flush', {});

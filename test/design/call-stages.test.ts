@@ -98,7 +98,8 @@ describe('an asynchronous call', () => {
   test('neither guarantees that a write arrives nor answers a read', () => {
     const stores = ['db: { type: kv store }', 'audit: { type: kv store }'];
     const components = expandComponents(designOf(lines('calls: [db, { audit: { async: yes } }]', stores)));
-    const [routes, users] = [new Routes(components), components.get('users')];
+    const routes = new Routes(components);
+    const users = components.get('users');
     expect(routes.requiredCallsOf(components.get('api')).map(({ to }) => to)).toEqual(['db']);
     expect(routes.readSourcesOf([users, ''])).toEqual(['db']);
   });

@@ -102,7 +102,8 @@ describe('replicas', () => {
       });
       expect(statusesOf(result)).toEqual(['held']);
       expect(successRate(result, 3.5)).toBe(1);
-      const [ordered, billed] = [succeeded(result, 'do'), succeeded(result, 'process')];
+      const ordered = succeeded(result, 'do');
+      const billed = succeeded(result, 'process');
       expect(ordered.size).toBeGreaterThan(30);
       expect([...ordered].filter((order) => !billed.has(order))).toEqual([]);
     },

@@ -20,7 +20,8 @@ function behaviourOf(design) {
 }
 
 test('a change takes effect under either key, also in a copy', () => {
-  const [before, after] = [designWith(1, '1s'), designWith(2, '1us')];
+  const before = designWith(1, '1s');
+  const after = designWith(2, '1us');
   const { components, checks, aliasDigests: _, ...stored } = after;
   const expected = behaviourOf(after);
   expect(behaviourOf(before)).not.toEqual(expected);

@@ -45,7 +45,8 @@ describe('failover', () => {
     [OUTAGE, 2, 'policy: failover, instances: 2, regions: [e, w]'],
   ])('after %s, traffic leaves within detection + TTL of %d s, with %s', (faults, ttl, fields) => {
     const last = Math.max(...failuresOf(runOf({ dns: `${fields}, ttl: ${ttl}s, ${CHECKED}`, faults })));
-    const [detection, latency] = [2 * 0.3 + 0.2, 0.015];
+    const detection = 2 * 0.3 + 0.2;
+    const latency = 0.015;
     expect(last).toBeLessThan(2 + detection + latency + ttl);
     expect(last).toBeGreaterThan(2 + 0.3 + ttl / 2);
   });

@@ -77,7 +77,8 @@ describe('a dead-letter queue', () => {
   ])('gets each message that workers with %s give up on%s %s', (work, dead, faults) => {
     const promises = ['messages: never lost', 'writes: never lost'];
     const result = runLines({ parts: partsWith(work, dead), faults, promises, seconds: 9 });
-    const [done, repaired] = [ids(jobsOf(result, 'jobs')), ids(jobsOf(result, 'dead'))];
+    const done = ids(jobsOf(result, 'jobs'));
+    const repaired = ids(jobsOf(result, 'dead'));
     const accepted = ids(requestsBetween(result).filter(({ outcome }) => outcome === 'ok'));
     expect(repaired.length).toBeGreaterThan(10);
     expect(repaired.length).toBe(counterOf(result, 'jobs', 'queue.dead-lettered'));

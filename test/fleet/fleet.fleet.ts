@@ -125,11 +125,13 @@ test('a pilot run that hangs gives the same finding, with its faults, as on one 
   const hangs = BEATS.replace("role: 'server',", `$& recover() { ${SLEEP}; },`)
     .replace('1e-4', '0')
     .replace('recovery: false,', "$& nemesis: { limits: { families: ['crash'] } },");
-  const [here, alone] = [checkout('hangs'), checkout('hangs-alone')];
+  const here = checkout('hangs');
+  const alone = checkout('hangs-alone');
   for (const cwd of [here, alone]) writeFileSync(join(cwd, 'beats.ts'), hangs);
   const args = [...search('beats', 4), '--strategy', 'reactive', '--timeout', '2s', '--json'];
   await member(here, 'worker', 'beats.ts', '--jobs', '1').says('waiting for searches');
-  const [fleet, local] = [member(here, ...args, '--fleet'), member(alone, ...args)];
+  const fleet = member(here, ...args, '--fleet');
+  const local = member(alone, ...args);
   expect(await Promise.all([fleet.ended, local.ended])).toEqual([1, 1]);
   expect(fleet.out).toBe(local.out);
   expect(JSON.parse(fleet.out).findings).toContainEqual(

@@ -117,7 +117,8 @@ describe('the cache', () => {
 
 describe('timeouts', () => {
   test('the watchdog waits while the heartbeat is paused', async () => {
-    const [running, building] = [new Heartbeat(), new Heartbeat()];
+    const running = new Heartbeat();
+    const building = new Heartbeat();
     for (const pulse of [running, building]) pulse.beat();
     exemptWith((work) => building.paused(work));
     const copy = untimed(() => new Uint8Array(building.buffer).slice());

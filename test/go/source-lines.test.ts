@@ -26,7 +26,8 @@ const FILES = {
 withGo.each(['.', 'main.go'])(
   'the calls and the exit of %s have source lines, also in inlined code, and the run is the same',
   async (main) => {
-    const [folder, programs] = [project(FILES), { a: { main }, b: { main, args: ['c:80'] }, c: { main, args: [''] } }];
+    const folder = project(FILES);
+    const programs = { a: { main }, b: { main, args: ['c:80'] }, c: { main, args: [''] } };
     const { callLog, digest } = await simulate(folder, programs, { explain: true });
     const linesOf = ({ stack }) => stack.map((i) => `${callLog.frames[i].file}:${callLog.frames[i].line}`);
     const [outer, inner] = callLog.calls;

@@ -5,7 +5,8 @@ import { shortDistribution } from '../../learn/output/short-distribution.ts';
 import { compile, RandomStream } from '../../sim/index.ts';
 
 function summaryOf(text: string): number[] {
-  const [sampler, random] = [compile(distribution.parse(text)!), new RandomStream('1', 'test')];
+  const sampler = compile(distribution.parse(text)!);
+  const random = new RandomStream('1', 'test');
   const samples = Float64Array.from({ length: 100_000 }, () => sampler.sample(random)).sort();
   return [sampler.mean, ...[0.5, 0.95, 0.99].map((fraction) => samples[fraction * samples.length]!)];
 }

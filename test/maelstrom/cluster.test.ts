@@ -83,7 +83,8 @@ describe('a correct node', () => {
   });
 
   test("gets Maelstrom's names, and boots at a time of its own", async () => {
-    const [counted, usual] = [await simulate({}), await simulate({ nodeCount: undefined })];
+    const counted = await simulate({});
+    const usual = await simulate({ nodeCount: undefined });
     expect(stderr(counted, /^n0 of (\S+)/)).toEqual(['n0,n1,n2']);
     expect(stderr(usual, /^n5 of (\S+)/)).toEqual(['n1,n2,n3,n4,n5']);
     expect(new Set(stderr(usual, /booted at (\d+)/)).size).toBe(5);
@@ -91,7 +92,8 @@ describe('a correct node', () => {
 
   test('gives the same digest for a seed, recorded or not, and a trace with decoded messages @slow', async () => {
     const given = { ...BROADCAST, nemesis: ['partition'], nemesisInterval: 1 };
-    const [plain, recorded] = [await simulate(given), await simulate(given, { record: true })];
+    const plain = await simulate(given);
+    const recorded = await simulate(given, { record: true });
     expect(plain.status).toBe('held');
     expect(recorded.digest).toBe(plain.digest);
     expect((await simulate(given, { seed: '2' })).schedule).not.toEqual(plain.schedule);
@@ -120,7 +122,8 @@ describe('a broken node', () => {
   test('fails if no operation succeeds, unless faults are the reason', async () => {
     expect(verdict(await simulate({ mode: 'reject' }), /some operation/).status).toBe('violated');
     const faults = [kill({ node: 'n0', at: '900ms', for: '3s' })];
-    const [correct, broken] = [{ nodeCount: 1 }, { nodeCount: 1, mode: 'reject' }];
+    const correct = { nodeCount: 1 };
+    const broken = { nodeCount: 1, mode: 'reject' };
     expect(verdict(await simulate(correct, { faults }), /some operation/).status).toBe('undecided');
     expect(verdict(await simulate(broken, { faults }), /some operation/).status).toBe('violated');
   });

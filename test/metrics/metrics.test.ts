@@ -186,7 +186,8 @@ describe('a series of levels', () => {
         const { bucketUs, values, max } = series.toJSON(end);
         levels.push([end, NaN]);
         for (const [i, value] of values.entries()) {
-          const [from, to] = [i * bucketUs, Math.min(end, (i + 1) * bucketUs)];
+          const from = i * bucketUs;
+          const to = Math.min(end, (i + 1) * bucketUs);
           let area = 0;
           let most = 0;
           for (let k = 0; k + 1 < levels.length; k++) {
@@ -322,7 +323,8 @@ describe('metrics', () => {
   test('a counter counts, with a time series on request', () => {
     const clock = { now: 0 };
     const metrics = new Metrics(clock);
-    const [plain, charted] = [metrics.counter('', 'plain'), metrics.counter('', 'charted', { series: true })];
+    const plain = metrics.counter('', 'plain');
+    const charted = metrics.counter('', 'charted', { series: true });
     for (const now of [0, ms(4), ms(25)]) {
       clock.now = now;
       plain.add();

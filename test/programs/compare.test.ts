@@ -19,7 +19,8 @@ async function real(program: string): Promise<readonly string[]> {
 }
 
 test.each(['order', 'sockets'])('%s: a simulated machine prints what Node prints @slow', async (program) => {
-  const [own, nodes] = [await simulated(program), await real(program)];
+  const own = await simulated(program);
+  const nodes = await real(program);
   expect(nodes.length).toBeGreaterThan(10);
   expect(own).toEqual(nodes);
 });

@@ -29,10 +29,8 @@ test.each([
   ['domain', 3],
   ['rejects', undefined],
 ])('a client in mode "%s" is reported at line %s, and not at its last use @slow', async (mode, line) => {
-  const [folder, programs] = [
-    project(FILES),
-    { app: { main: 'app.cjs', args: [mode] }, server: { main: 'server.cjs' } },
-  ];
+  const folder = project(FILES);
+  const programs = { app: { main: 'app.cjs', args: [mode] }, server: { main: 'server.cjs' } };
   const faults = [{ kind: 'connection-reset', from: ['app'], to: ['server'], at: '1s' }];
   const options = { faults, record: true, settings: { defaultChecks: {} } };
   const result = await simulate(folder, programs, { ...options, explain: true, evidence: true });

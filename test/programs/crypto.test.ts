@@ -20,7 +20,8 @@ describe('randomised operations', () => {
     const other = await linesOf('operations.cjs', '2');
     expect(other).toHaveLength(lines.length);
     expect(other.filter((line) => lines.includes(line))).toEqual([]);
-    const [[first], [second]] = [results('values'), results('values', other)];
+    const [first] = results('values');
+    const [second] = results('values', other);
     for (const name of Object.keys(first)) expect(second[name]).not.toEqual(first[name]);
   }, 60_000);
 

@@ -149,7 +149,8 @@ test('a value in the Compose file is kept, even if the example has it too', () =
 
 test('blank signing keys become a matching pair @slow', () => {
   const { app } = plan(WITH_DATABASE, { '.env.example': 'JWT_PRIVATE_KEY=\nJWT_PUBLIC_KEY_BASE64=' });
-  const [env, data] = [parseEnv(app.files['.env']), Buffer.from('data')];
+  const env = parseEnv(app.files['.env']);
+  const data = Buffer.from('data');
   expect(verify('sha256', data, atob(env.JWT_PUBLIC_KEY_BASE64), sign('sha256', data, env.JWT_PRIVATE_KEY))).toBe(true);
 });
 

@@ -77,7 +77,8 @@ test('the encoder produces the same bytes as nghttp2, and the decoder reads them
       if (all[at + 3] === TYPE.headers) blocks.push(all.subarray(at + 9, at + 9 + all.readUIntBE(at, 3)));
   }
   client.destroy();
-  const [encoder, decoder] = [new Encoder(4096), new Decoder()];
+  const encoder = new Encoder(4096);
+  const decoder = new Decoder();
   for (const [i, block] of blocks.entries()) {
     const fields = decoder.decode(block);
     expect(Object.fromEntries(fields.map(({ name, value }) => [name, value]))).toEqual(requests[i]);

@@ -63,10 +63,8 @@ test('each user of a closed loop waits for its response and thinks', async () =>
 
 test('statuses, timeouts and refused connections decide the outcome', async () => {
   const result = await run('statuses');
-  const [ok, timeout] = [
-    ['ok', undefined],
-    ['info', 'timeout'],
-  ];
+  const ok = ['ok', undefined];
+  const timeout = ['info', 'timeout'];
   expect(endings(result, 'usual')).toEqual([ok, ['fail', 'status 404'], ['info', 'status 503'], timeout]);
   expect(endings(result, 'lenient')).toEqual([['fail', 'status 204'], ok, ok, timeout]);
   expect(endings(result, 'lost')).toEqual([['fail', 'ECONNREFUSED']]);

@@ -22,7 +22,8 @@ describe('bind addresses', () => {
       server: ['listen', '127.0.0.1', '0.0.0.0', '', '10.0.0.1', '::1', '10.0.0.2'],
       client: ['visit', 'server 80', 'server 81', 'server 82', 'server 83', 'server 84'],
     });
-    const [plain, mapped] = ['10.0.0.2 to 10.0.0.1', '::ffff:10.0.0.2 to ::ffff:10.0.0.1'];
+    const plain = '10.0.0.2 to 10.0.0.1';
+    const mapped = '::ffff:10.0.0.2 to ::ffff:10.0.0.1';
     expect(lines('client')).toEqual(['ECONNREFUSED', plain, mapped, plain, 'ECONNREFUSED']);
     expect(lines('server')).toEqual([
       'EADDRNOTAVAIL',
@@ -165,7 +166,8 @@ describe('an unreliable network', () => {
 
 test('multicast reaches the members of a group, and broadcast reaches every machine', async () => {
   const { lines } = await run({ sender: ['group', 'joins', 'sends'], member: ['group', 'joins'], other: ['group'] });
-  const [multicast, broadcast] = ['multicast from 10.0.0.1', 'broadcast from 10.0.0.1'];
+  const multicast = 'multicast from 10.0.0.1';
+  const broadcast = 'broadcast from 10.0.0.1';
   expect(lines('sender')).toEqual(['EACCES', multicast, broadcast]);
   expect(lines('member')).toEqual([multicast, broadcast]);
   expect(lines('other')).toEqual([broadcast]);

@@ -39,7 +39,8 @@ test('files, keys, uninitialised memory and the clock of a new context are the s
     console.log([100, 30_000, 90_000].some((size) => Buffer.allocUnsafe(size, 256).some(Boolean)));
     console.log(new Script('new Date().getFullYear()').runInNewContext());
     console.log(crypto.generateKeyPairSync('x448').privateKey.export({ format: 'jwk' }).d, Buffer.from('a').byteOffset);`;
-  const [first, second] = [(await runCode(code)).lines(), (await runCode(code)).lines()];
+  const first = (await runCode(code)).lines();
+  const second = (await runCode(code)).lines();
   expect(first).toEqual(['{}', 'false', '2030', expect.stringMatching(/^[\w-]{75} \d+$/)]);
   expect(second).toEqual(first);
 });

@@ -25,7 +25,8 @@ test('a run is the same with a cold and a warm cache, even for async hooks @slow
   const code = `const events = [];
     require('async_hooks').createHook({ init: (id) => events.push(id), before: (id) => events.push(-id) }).enable();
     require('@node-rs/bcrypt').hash('cold', 4).then((hash) => console.log(hash, events.join(), Math.random()));`;
-  const [cold, warm] = [await run(code), await run(code)];
+  const cold = await run(code);
+  const warm = await run(code);
   expect(cold.lines()).toEqual([expect.stringMatching(/^\$2y\$04\$/)]);
   expect([warm.lines(), warm.digest]).toEqual([cold.lines(), cold.digest]);
 });
@@ -65,7 +66,8 @@ test.each([
 ])(
   '%s lowers the cost for tokens and later passwords, but not with a given salt, and all hashes are valid @slow',
   async (name, usual, salted, cost, verify) => {
-    const [short, token] = ['p'.repeat(31), 't'.repeat(32)];
+    const short = 'p'.repeat(31);
+    const token = 't'.repeat(32);
     const { lines } = await run(`const { hashSync } = require('@node-rs/${name}');
     for (const args of [['${short}', ${usual}], ['${token}', ${usual}], ['${token}', ${salted}], ...Array(3).fill(['${short}', ${usual}])]) console.log(hashSync(...args));`);
     expect(lines().map((hash) => hash.includes(cost))).toEqual([true, false, true, true, true, false]);

@@ -9,7 +9,8 @@ async function outputOf(source, options = { main: 'inline.cjs' }) {
 }
 
 test('a command expands $HOME, and env overrides it', async () => {
-  const [source, command] = ['console.log(process.argv[2], process.env.HOME)', 'node inline.cjs $HOME/db'];
+  const source = 'console.log(process.argv[2], process.env.HOME)';
+  const command = 'node inline.cjs $HOME/db';
   expect(await outputOf(source, { command })).toEqual(['/home/node/db /home/node']);
   expect(await outputOf(source, { command, env: { HOME: '/srv' } })).toEqual(['/srv/db /srv']);
 }, 60_000);

@@ -26,7 +26,8 @@ test('the queue of messages behaves like an array', () =>
     fc.property(
       fc.array(fc.constantFrom('push', 'push', 'push', 'shift', 'shift', 'drain'), { size: 'medium' }),
       (steps) => {
-        const [queue, array] = [new Queue(), []];
+        const queue = new Queue();
+        const array = [];
         for (const [i, step] of steps.entries()) {
           if (step === 'push') for (const one of [queue, array]) one.push(i);
           else expect(queue[step]()).toEqual(step === 'shift' ? array.shift() : array.splice(0));

@@ -72,7 +72,8 @@ describe('determinism', () => {
       crash({ node: 'api', at: '1s', for: '500ms' }),
     ];
     const run = () => simulate(FOLDER, programs, { faults, duration: '20s' });
-    const [first, second] = [await run(), await run()];
+    const first = await run();
+    const second = await run();
     expect(second.lines()).toEqual(first.lines());
     expect(second.digest).toBe(first.digest);
 
@@ -141,7 +142,8 @@ describe("the machine's environment", () => {
 describe('testAuthority', () => {
   test('issues certificates that OpenSSL accepts for their names and key', () => {
     const { cert, key, ca } = issue(['api', '*.shop.test', '10.0.0.7', 'fd00::1:2', 'spiffe://shop/api']);
-    const [certificate, root] = [new X509Certificate(cert), new X509Certificate(ca)];
+    const certificate = new X509Certificate(cert);
+    const root = new X509Certificate(ca);
     expect(certificate.checkIssued(root) && certificate.verify(root.publicKey) && root.ca).toBe(true);
     expect(certificate.checkPrivateKey(createPrivateKey(key))).toBe(true);
     expect(certificate.verify(new X509Certificate(other.cert).publicKey)).toBe(false);

@@ -258,7 +258,8 @@ describe('samplers', () => {
 
   test('a sample is the real value rounded', () => {
     const sampler = compile(make.exponential({ mean: 3 }));
-    const [a, b] = [new RandomStream('s', 'r'), new RandomStream('s', 'r')];
+    const a = new RandomStream('s', 'r');
+    const b = new RandomStream('s', 'r');
     for (let i = 0; i < 100; i++) expect(sampler.sample(a)).toBe(Math.round(sampler.sampleReal(b)));
   });
 

@@ -180,7 +180,8 @@ describe('keyed random values', () => {
   });
 
   test('two links have independent values', () => {
-    const [a, b] = [new KeyedRandom('seed', 'net/a→b'), new KeyedRandom('seed', 'net/a→c')];
+    const a = new KeyedRandom('seed', 'net/a→b');
+    const b = new KeyedRandom('seed', 'net/a→c');
     const xs = Array.from({ length: 30_000 }, (_, i) => a.at(i).next());
     const ys = Array.from({ length: 30_000 }, (_, i) => b.at(i).next());
     expect(Math.abs(correlation(xs, ys))).toBeLessThan(4);
@@ -231,7 +232,8 @@ describe('keys of pairs', () => {
     const keys = named('seed', names);
     const column = (index: number): number[] =>
       names.flatMap((_, from) => names.map((__, to) => first(keys, from, to, index)));
-    const [xs, ys] = [column(0), column(1)];
+    const xs = column(0);
+    const ys = column(1);
     let worst = Math.max(Math.abs(unevenness(xs, 256)), Math.abs(unevenness(ys, 256)), Math.abs(correlation(xs, ys)));
     // Compare adjacent links in both directions, the reverse link, and a few more.
     const back = names.flatMap((_, from) => names.map((__, to) => xs[to * 300 + from]!));

@@ -13,7 +13,8 @@ async function observe(probe, command, argsFor, healthPath, env = {}) {
   await once(placeholder, 'listening');
   const { port } = placeholder.address();
   await once(placeholder.close(), 'close');
-  const [cwd, endpoint] = [makeFolder('aws'), `http://127.0.0.1:${port}`];
+  const cwd = makeFolder('aws');
+  const endpoint = `http://127.0.0.1:${port}`;
   const server = spawn(command, argsFor(port), {
     cwd,
     stdio: 'ignore',

@@ -1,7 +1,9 @@
 /** The orders that libuv's phases allow for each probe of probes/event-loop.mjs. It rules out all others. */
 import { parseObservations } from './recording.ts';
 
-const [BEFORE, BETWEEN, AFTER] = ['event first second', 'first event second', 'first second event'];
+const BEFORE = 'event first second';
+const BETWEEN = 'first event second';
+const AFTER = 'first second event';
 
 const JOBS = ['stat', 'promised stat', 'fsync', 'opendir', 'randomBytes', 'pbkdf2', 'digest', 'deflate', 'lookup'];
 

@@ -13,7 +13,8 @@ realTest('a streaming standby of PostgreSQL matches its recording', { PostgreSQL
   if (owner) chownSync(folder, owner.uid, owner.gid);
   const options = { ...owner, cwd: folder, stdio: 'pipe', env: { LC_ALL: 'C' } };
   const run = (program, ...args) => execFileSync(join(binaries, program), args, options);
-  const [primary, standby] = [join(folder, 'primary'), join(folder, 'standby')];
+  const primary = join(folder, 'primary');
+  const standby = join(folder, 'standby');
   const start = (data) => {
     appendFileSync(
       join(data, 'postgresql.conf'),

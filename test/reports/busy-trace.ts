@@ -31,7 +31,8 @@ export function busyTrace(messages: number): TraceData {
   };
   for (let i = 0; i < messages; i++) {
     const at = Math.floor((i * RUN) / messages) + draw(40);
-    const [from, to] = [draw(11), draw(11)];
+    const from = draw(11);
+    const to = draw(11);
     const row = add(at, 'send', from, to, Math.max(0, columns.at.length - draw(20)), 0);
     detail[row] = `{"key":"k${draw(9)}","value":${draw(100_000)}}`;
     add(at + draw(50), 'deliver', to, from, row, row);

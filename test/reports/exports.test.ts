@@ -178,7 +178,8 @@ describe('the metrics CSV', () => {
     expect(lines.at(-1)).toBe('');
     for (const line of lines.slice(1, -1)) expect(line.split(',').length).toBe(8);
     const { counters, histograms } = result.metrics;
-    const [counter, histogram] = [counters.find(({ series }) => series !== undefined), histograms[0]];
+    const counter = counters.find(({ series }) => series !== undefined);
+    const histogram = histograms[0];
     const own = lines.filter((line) =>
       line.startsWith(`retry-storm,retry-storm,${counter?.scope},${counter?.name},counter,`),
     );

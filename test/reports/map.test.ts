@@ -71,7 +71,8 @@ describe('the layout of a map', () => {
         }));
         const { boxes: placed, arrows: ways } = layoutOf(boxes, onwards, SPACING);
         for (const [i, { from, to }] of onwards.entries()) {
-          const [first, last] = [placed[from]?.layer ?? 0, placed[to]?.layer ?? 0];
+          const first = placed[from]?.layer ?? 0;
+          const last = placed[to]?.layer ?? 0;
           expect(last).toBeGreaterThan(first);
           expect(ways[i]?.map(({ layer }) => layer)).toEqual(
             Array.from({ length: last - first - 1 }, (_, passed) => first + passed + 1),
@@ -197,7 +198,8 @@ describe('the map of a run', () => {
 
   test('flows from left to right on a wide screen, and downwards on a phone @slow', () => {
     const map = mapFor('wasted-work');
-    const [wide, narrow] = [frameOf(map, 1_300), frameOf(map, 360)];
+    const wide = frameOf(map, 1_300);
+    const narrow = frameOf(map, 360);
     expect(wide.width).toBeLessThanOrEqual(1_300);
     expect(narrow.width).toBeLessThanOrEqual(360);
     expect([wide.down, narrow.down]).toEqual([false, true]);

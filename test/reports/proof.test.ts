@@ -24,7 +24,8 @@ const polls = [-2000, -1000, 3, 1000, 2000].flatMap((ms) => [
 const cell = { table: 'accounts', row: 'id = 7', column: 'balance', actual: '60', expected: ['70'] };
 
 function race({ body = '{"amount":10}', calls = [], edit = (one) => one, more, ...experiment } = {}) {
-  const [staleRead, staleWrite] = [read(1, 'api-1', 1), write(2, 'api-1', 1)];
+  const staleRead = read(1, 'api-1', 1);
+  const staleWrite = write(2, 'api-1', 1);
   const requests = [
     request(-500, -490, 'api-1', 'POST /accounts', '201 Created'),
     request(0, 9, 'api-1', `POST /deposits ${body}`, '200 OK'),

@@ -182,7 +182,8 @@ describeInBrowser('replay in the browser', (browser) => {
     const box = await page.locator('#diagram').boundingBox();
     if (box === null) throw new Error('the diagram has no box');
     // The bars are above the lanes, so search for one with the pointer.
-    let [x, y] = [0, 0];
+    let x = 0;
+    let y = 0;
     for (y = 12; y < 60 && x === 0; y += 4) {
       for (let across = 80; across < box.width && x === 0; across += 60) {
         await page.mouse.move(box.x + across, box.y + y);

@@ -82,7 +82,8 @@ describeInBrowser('all surfaces agree @long', (browser) => {
       writeFileSync(`${path}.ts`, (await attempt(['explain', path])).out.join('\n'));
     }
     const paths = designs.map(({ path }) => path);
-    const [direct, explained] = [onCommandLine(paths), onCommandLine(paths.map((path) => `${path}.ts`))];
+    const direct = onCommandLine(paths);
+    const explained = onCommandLine(paths.map((path) => `${path}.ts`));
     await attempt(['open', ...paths, '--out', folder]);
     const file = readdirSync(folder).find((one) => one.endsWith('.html')) as string;
     const { page, complaints, close } = await visit(browser(), pathToFileURL(join(folder, file)).href);

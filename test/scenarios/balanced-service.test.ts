@@ -32,7 +32,8 @@ const expectAsDeclared = (all: readonly RunResult[]): void => {
 
 describe('one of five servers is dead', () => {
   test('one request in five is lost without health checks; with them none is lost and few reach the dead server', () => {
-    const [naive, sound] = [results(deadBackend), results(deadBackendHealthChecks)];
+    const naive = results(deadBackend);
+    const sound = results(deadBackendHealthChecks);
     expectAsDeclared([...naive, ...sound]);
     for (const [i, lossy] of naive.entries()) {
       const offered = count(lossy, 'offered', /^c\d/) * (3 / 8.5);
@@ -58,11 +59,9 @@ describe('one of five servers is slow', () => {
           id === 'requests are answered in time' ? [100 - Number.parseFloat(message)] : [],
         )
         .reduce((sum, x) => sum + x, 0);
-    const [ewma, least, inTurn] = [
-      late(grayFailureLoadAware, { policy: 'peak-ewma' }),
-      late(grayFailureLoadAware, { policy: 'least-connections' }),
-      late(grayFailureRoundRobin),
-    ];
+    const ewma = late(grayFailureLoadAware, { policy: 'peak-ewma' });
+    const least = late(grayFailureLoadAware, { policy: 'least-connections' });
+    const inTurn = late(grayFailureRoundRobin);
     expect(ewma).toBeLessThan(least);
     expect(least).toBeLessThan(inTurn / 2);
   });

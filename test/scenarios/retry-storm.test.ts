@@ -9,7 +9,8 @@ const budgeted = designOf(retryStormDesigns, 'retry-storm-budgeted');
 test.each(['retry-storm', 'second'])(
   'the retry storm outlasts its trigger and the retry budget prevents it, with seed %s @slow',
   (seed) => {
-    const [storm, calm] = [run(naive, { seed }), run(budgeted, { seed })];
+    const storm = run(naive, { seed });
+    const calm = run(budgeted, { seed });
     expect([storm.expectation, calm.expectation]).toMatchObject([{ met: true }, { met: true }]);
     expect(storm.schedule).toEqual(calm.schedule);
     for (const { faults } of [storm, calm]) expect(faults[0]?.effects).toBeGreaterThan(50);

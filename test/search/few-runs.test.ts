@@ -108,7 +108,8 @@ describe('a failure of programs', () => {
   });
 
   test('shares the run without faults between its checks, the shrinker and the table, without a change in the result', () => {
-    const [shared, separate] = [system({ compares: true, wrap: withSharedBaseline }), system({ compares: true })];
+    const shared = system({ compares: true, wrap: withSharedBaseline });
+    const separate = system({ compares: true });
     expect(shared.look()).toEqual(separate.look());
     expect([shared.ends.length, separate.ends.length]).toEqual([5, 8]);
   });
@@ -120,7 +121,8 @@ describe('a failure of programs', () => {
   });
 
   test('is confirmed by the caller’s run, and by a plain one if that differs', () => {
-    const [alike, differing] = [system(), system()];
+    const alike = system();
+    const differing = system();
     const { finding } = alike.look({ repeat: (earlier) => earlier });
     const minimising = { ...finding.minimising, runs: finding.minimising.runs + 1 };
     expect(differing.look({ repeat: (earlier) => ({ ...earlier, digest: '0' }) }).finding).toEqual({

@@ -116,7 +116,8 @@ describe('a search of actors', () => {
   );
 
   test('reports the other cause of the check, until that is accepted too @slow', () => {
-    const [db, worker] = [entry('crash on db'), entry('crash on worker')];
+    const db = entry('crash on db');
+    const worker = entry('crash on worker');
     expect(triggersOf(search(twoBugs, { known: [db] }))).toEqual(['crash on worker']);
     expect(triggersOf(search(twoBugs, { known: [worker], minimiseRuns: 0 }))).toEqual(['crash on db']);
     expect(search(twoBugs, { known: [db, worker] })).toMatchObject({ violated: 0, findings: [] });
@@ -167,7 +168,8 @@ describe('a search of actors', () => {
     const known = [{ ...entry('crash on db'), reason: 'waits for <b>T-7' }, entry('clock-step on api')];
     const summary = search(twoBugs, { known });
     const report = { summary, findings: summary.findings.map((finding) => ({ finding, replayCommand: 'replay' })) };
-    const [page, junit] = [searchPage(report, { style: '' }), searchJunit(report)];
+    const page = searchPage(report, { style: '' });
+    const junit = searchJunit(report);
     for (const text of [searchText(report), searchMarkdown(report), junit, page])
       for (const part of ['T-7', 'did not occur in 16 schedules', 'faults: [crash on worker]'])
         expect(text).toContain(part);

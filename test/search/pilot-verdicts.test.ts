@@ -155,7 +155,8 @@ describe('a reactive search', () => {
   });
 
   test.each([0, 1])('reports a rerun that differs: %i µs leak from run to run', (leak) => {
-    let [at, differences] = [1, 0];
+    let at = 1;
+    let differences = 0;
     const scenario = tickers(
       () => [],
       (world) => void world.at((at += leak), { fire() {} }),

@@ -131,7 +131,8 @@ test('the pages of a listing contain each key or common prefix once, in the orde
 
 function open(name, options, settings) {
   const broker = brokerFactory({ queues: { [name]: options }, ...settings }, 'sqs')(0);
-  const [queue, stream] = [broker.queue(name), new RandomStream('1', 'sqs')];
+  const queue = broker.queue(name);
+  const stream = new RandomStream('1', 'sqs');
   const request = {
     ...broker.disorder,
     visibility: 2,

@@ -42,7 +42,8 @@ describe('the other party @slow', () => {
   });
 
   test('is the task whose rename overtook another, unless the saves were serial', async () => {
-    const [racing, serial] = [await explain('saves#100'), await explain('saves')];
+    const racing = await explain('saves#100');
+    const serial = await explain('saves');
     const renames = ({ events }) => events.filter(({ text }) => /^rename (old|new)/.test(text));
     expect(renames(racing).map(({ text, notes }) => [text, notes.length])).toEqual([
       ['rename new.tmp state', 1],

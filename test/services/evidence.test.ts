@@ -147,7 +147,8 @@ describe('evidence @slow', () => {
   });
 
   test('reports a race only if the flows overlap, and leaves out a healthy poll', async () => {
-    const [racing, serial] = [await explain('racing'), await explain('serial')];
+    const racing = await explain('racing');
+    const serial = await explain('serial');
     expect(['read', 'write', 'poll'].map((mark) => racing.from(mark).length)).toEqual([2, 2, 0]);
     expect([racing, serial].map(({ text }) => text.includes('did not see'))).toEqual([true, false]);
     expect(racing.difference).toBeUndefined();

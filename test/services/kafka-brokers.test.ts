@@ -15,8 +15,12 @@ const nothing = () => {};
 
 /** One broker with a manual clock. `call` sends the highest version of a request on a new connection. */
 function start(options = {}, legacyBehaviour = false) {
-  const [timers, lines, gaps] = [new Set(), [], []];
-  let [now, randoms, accept] = [0, 0, nothing];
+  const timers = new Set();
+  const lines = [];
+  const gaps = [];
+  let now = 0;
+  let randoms = 0;
+  let accept = nothing;
   const host = {
     behaviour: behaviourOf({ legacyBehaviour }),
     wall: () => now,

@@ -65,7 +65,8 @@ test('frames survive any split of the stream, and one above the limit is rejecte
   check(
     fc.property(fc.array(bytes), fc.integer({ min: 1, max: 60 }), (frames, step) => {
       const stream = Buffer.concat(frames.flatMap((frame) => [header(frame.length), frame]));
-      const [reader, found] = [new FrameReader(), []];
+      const reader = new FrameReader();
+      const found = [];
       for (let at = 0; at < stream.length; at += step) {
         reader.add(stream.subarray(at, at + step));
         for (let frame; (frame = reader.next());) found.push(frame);

@@ -104,7 +104,8 @@ test('the most specific route responds, with the values of the request', () => {
 });
 
 test('only an idempotency key with the same body repeats an id', () => {
-  const [call, key] = [caller({ '*': {} }), { 'idempotency-key': 'k' }];
+  const call = caller({ '*': {} });
+  const key = { 'idempotency-key': 'k' };
   const { body } = call('/', { a: 1, b: 2 }, key);
   expect(call('/', { b: 2, a: 1 }, key).body).toEqual(body);
   expect(call('/', { a: 1, b: 2 }).body).not.toEqual(body);

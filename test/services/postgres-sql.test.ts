@@ -18,7 +18,9 @@ const messagesOfTypes = (types) =>
 test('messages survive any split of the stream', () =>
   fc.assert(
     fc.property(messagesOfTypes('QPd'), fc.integer({ min: 1, max: 40 }), (messages, size) => {
-      const [bytes, reader, found] = [Buffer.concat(messages), new MessageReader(), []];
+      const bytes = Buffer.concat(messages);
+      const reader = new MessageReader();
+      const found = [];
       for (let at = 0; at < bytes.length; at += size) {
         reader.push(bytes.subarray(at, at + size));
         for (let one; (one = reader.next());) found.push(one);

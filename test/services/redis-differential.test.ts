@@ -42,7 +42,9 @@ function transcript(commands, replies, resp) {
 }
 
 async function exchange(path, commands) {
-  const [socket, parser, replies] = [connect(path).setEncoding('latin1'), new ReplyParser(), []];
+  const socket = connect(path).setEncoding('latin1');
+  const parser = new ReplyParser();
+  const replies = [];
   socket.on('data', (chunk) => parser.add(chunk)).write([...commands, ['quit']].map(encodeCommand).join(''), 'latin1');
   await once(socket, 'close');
   while (replies.length < commands.length) replies.push(parser.next());

@@ -98,7 +98,9 @@ withRedis('scripts and functions give the replies of a real Redis 7.0 @slow', as
   });
   try {
     while (!existsSync(path)) await sleep(20);
-    const [socket, parser, server] = [connect(path).setEncoding('latin1'), new ReplyParser(), start()];
+    const socket = connect(path).setEncoding('latin1');
+    const parser = new ReplyParser();
+    const server = start();
     const client = server.createClient('normal');
     const ask = async (words) => {
       socket.write(encodeCommand(words), 'latin1');
@@ -106,7 +108,8 @@ withRedis('scripts and functions give the replies of a real Redis 7.0 @slow', as
       while ((reply = parser.next()) === undefined) parser.add((await once(socket, 'data'))[0]);
       return reply;
     };
-    const [ours, theirs] = [[], []];
+    const ours = [];
+    const theirs = [];
     for (const resp of [2, 3]) {
       await ask(['HELLO', String((client.resp = resp))]);
       for (const words of COMMANDS) {

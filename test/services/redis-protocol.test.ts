@@ -27,7 +27,8 @@ function parse(parser, text, size = text.length) {
 
 test('commands survive any split of the stream', () =>
   check(fc.array(fc.array(bytes, { minLength: 1 })), chunkSize, (commands, size) => {
-    const [parser, text] = [new RequestParser(), commands.map(encodeCommand).join('')];
+    const parser = new RequestParser();
+    const text = commands.map(encodeCommand).join('');
     expect(parse(parser, text, size)).toEqual(commands);
     expect(parser.consumed).toBe(text.length);
   }));
@@ -83,7 +84,8 @@ const apply = (target, [key, value]) => (value === null ? target.delete(key) : t
 
 test('a sorted set orders its members as sorting does', () =>
   check(changes, (all) => {
-    const [sorted, model] = [new SortedSet(), new Map()];
+    const sorted = new SortedSet();
+    const model = new Map();
     for (const change of all) for (const target of [sorted, model]) apply(target, change);
     const expected = [...model].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
     expect(sorted.order.slice().map(({ member, score }) => [member, score])).toEqual(expected);

@@ -88,7 +88,9 @@ test('expiry is no change, and a restore gives each key the time that it had lef
 
 test('a restore serves blocked clients, breaks WATCH and invalidates tracked keys', () => {
   const { state, send, connect, advance } = start();
-  const [blocked, watching, tracking] = [connect(), connect(), connect()];
+  const blocked = connect();
+  const watching = connect();
+  const tracking = connect();
   send('RPUSH jobs a');
   const saved = state.save();
   send('LPOP jobs', 'SET k 1');

@@ -24,9 +24,11 @@ const listed = (result, summary = false) => textReport([{ result, replayCommand:
 const occurrences = (text, part) => text.split(part).length - 1;
 
 describe('a run with a service', () => {
-  let [plain, recorded] = [];
+  let plain;
+  let recorded;
   beforeAll(async () => {
-    [plain, recorded] = [await ledger('twice'), await ledger('twice', { record: true })];
+    plain = await ledger('twice');
+    recorded = await ledger('twice', { record: true });
   });
 
   test('has decoded requests only if it is recorded, and the same digest and metrics', () => {

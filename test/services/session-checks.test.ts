@@ -73,7 +73,8 @@ test.each([
 });
 
 test('the checks hold for a correct service, and explaining a run does not change it @slow', async () => {
-  const [plain, explained] = [await run('', OUTAGE), await run('', { ...OUTAGE, explain: true })];
+  const plain = await run('', OUTAGE);
+  const explained = await run('', { ...OUTAGE, explain: true });
   const held = plain.verdicts.filter(({ status }) => status === 'held').map(({ check }) => check);
   expect(held.filter((check) => /routes|resources|partial/.test(check))).toHaveLength(2);
   expect([explained.digest, explained.verdicts]).toEqual([plain.digest, plain.verdicts]);

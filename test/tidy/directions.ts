@@ -51,7 +51,8 @@ function check(module: SourceModule, item: Import): Finding[] {
 const layerOf = (path: string): number => SIM_LAYERS.findIndex((layer) => layer.includes(path.split('/')[1] ?? ''));
 
 function targetAdvice(from: string, target: string, item: Import): string | undefined {
-  const [fromFolder, targetFolder] = [folderOf(from), folderOf(target)];
+  const fromFolder = folderOf(from);
+  const targetFolder = folderOf(target);
   if (fromFolder === 'sim' && targetFolder === 'sim') return insideSim(from, target);
   if (target === INTERNAL_ENTRY) {
     if (fromFolder === 'scenarios') return `imports ${target}: users copy scenarios, so use only public names`;
@@ -72,8 +73,10 @@ function targetAdvice(from: string, target: string, item: Import): string | unde
 }
 
 function insideSim(from: string, target: string): string | undefined {
-  const [fromPart, targetPart] = [from.split('/')[1], target.split('/')[1]];
-  const [fromLayer, targetLayer] = [layerOf(from), layerOf(target)];
+  const fromPart = from.split('/')[1];
+  const targetPart = target.split('/')[1];
+  const fromLayer = layerOf(from);
+  const targetLayer = layerOf(target);
   if (fromPart === targetPart || fromLayer < 0 || targetLayer < 0 || targetLayer < fromLayer) return undefined;
   const relation = fromLayer === targetLayer ? 'a stranger on the same layer' : 'a higher layer';
   return `sim/${fromPart} imports ${target}, ${relation}: move the shared piece to a lower layer (SIM_LAYERS in test/tidy/layers.ts)`;

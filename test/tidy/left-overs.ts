@@ -1,4 +1,4 @@
-/** Rules: no notes to self, no tests that are switched off, no path that leads out of the repository, no spread of a literal. */
+/** Rules: no notes to self, no tests that are switched off, no path that leads out of the repository, no spread of a literal, no packed declaration. */
 import type { Finding, Rule } from './finding.ts';
 import { isProduct } from './layers.ts';
 import { type AstNode, nameOf, textOf, walk } from './syntax.ts';
@@ -41,7 +41,8 @@ function switchIn(node: AstNode): string | undefined {
     return callee.type === 'Identifier' && SHORT_SWITCHES.has(nameOf(callee)) ? nameOf(callee) : undefined;
   }
   if (node.type !== 'MemberExpression' || node['computed'] === true) return undefined;
-  const [object, property] = [node['object'] as AstNode, node['property'] as AstNode];
+  const object = node['object'] as AstNode;
+  const property = node['property'] as AstNode;
   if (object.type !== 'Identifier' || !RUNNERS.has(nameOf(object)) || !SWITCHES.has(nameOf(property))) return undefined;
   return `${nameOf(object)}.${nameOf(property)}`;
 }
@@ -65,6 +66,23 @@ export const literalSpreads: Rule = (modules) =>
       const { type } = node['argument'] as AstNode;
       if (type !== 'ObjectExpression' && (type !== 'ArrayExpression' || path.startsWith('test/'))) return;
       findings.push({ path, line: node.loc.start.line, rule: 'left-over', advice: 'write the entries directly' });
+    });
+    return findings;
+  });
+
+export const packedDeclarations: Rule = (modules) =>
+  modules.flatMap(({ path, program }) => {
+    const findings: Finding[] = [];
+    // Stored files of releases stay as they were written.
+    if (path.startsWith('test/released/0.')) return findings;
+    walk(program, (node) => {
+      if (node.type !== 'VariableDeclarator' || (node['id'] as AstNode).type !== 'ArrayPattern') return;
+      const init = node['init'] as AstNode | null;
+      const value = init?.type === 'TSAsExpression' ? (init['expression'] as AstNode) : init;
+      if (value?.type !== 'ArrayExpression') return;
+      if ((value['elements'] as (AstNode | null)[]).some((one) => one?.type === 'SpreadElement')) return;
+      const advice = 'declare each name in a statement of its own';
+      findings.push({ path, line: node.loc.start.line, rule: 'packed declaration', advice });
     });
     return findings;
   });

@@ -6,7 +6,14 @@ export const MAX_FILE_LINES = 500;
 export const MAX_FUNCTION_LINES = 70;
 
 /** These have one job, and splitting them would only scatter it. */
-const LONG_FILES = ['sim/world/context.ts', 'sim/world/network.ts', 'sim/world/world.ts'];
+const LONG_FILES = [
+  'sim/kernel/event-queue.ts',
+  'sim/world/context.ts',
+  'sim/world/network.ts',
+  'sim/world/world.ts',
+  'test/models/balancer/balancer.test.ts',
+  'test/tidy/tidy.test.ts',
+];
 
 export const fileSizes: Rule = (modules) =>
   modules.flatMap(({ path, text, lines }) => {

@@ -9,7 +9,7 @@ import { docComments } from './doc-comments.ts';
 import { embeddedImports } from './embedded-imports.ts';
 import { findingText, type Rule } from './finding.ts';
 import { folderCycles } from './folder-cycles.ts';
-import { literalSpreads, notesToSelf, outsidePaths, switchedOffTests } from './left-overs.ts';
+import { literalSpreads, notesToSelf, outsidePaths, packedDeclarations, switchedOffTests } from './left-overs.ts';
 import { messageMatching } from './message-matching.ts';
 import { parseModule } from './module.ts';
 import { names } from './names.ts';
@@ -434,6 +434,16 @@ test('an object literal is not spread, unless it is conditional', () => {
   expect(placesOf(literalSpreads, { 'cli/a.ts': text })).toEqual(['cli/a.ts:1']);
 });
 
+test.each([
+  ['const [a, b] = [x, y];', 1],
+  ['let [a, b = 0] = [x, y] as const;', 1],
+  ['const [a, b] = pair;', 0],
+  ['const [first] = [...set];', 0],
+  ['[a, b] = [b, a];', 0],
+])('%s has %i packed declarations', (text, count) => {
+  expect(placesOf(packedDeclarations, { 'cli/a.ts': text })).toHaveLength(count);
+});
+
 test('an array literal is not spread in the source', () => {
   const text = 'a = [...[1, 2]];\na = [...[1, 2].map(f), ...(c ? [1] : [])];';
   expect(placesOf(literalSpreads, { 'cli/a.ts': text, 'test/a.ts': text })).toEqual(['cli/a.ts:1']);
@@ -474,6 +484,7 @@ describe('the tree @slow', () => {
       banned,
       nodeInternals,
       literalSpreads,
+      packedDeclarations,
       fileSizes,
       functionSizes,
       notesToSelf,

@@ -97,7 +97,8 @@ describe('a digest', () => {
   });
 
   test('reading the digest does not change it', () => {
-    const [read, unread] = [new Digest(), new Digest()];
+    const read = new Digest();
+    const unread = new Digest();
     read.fold(1);
     read.hex();
     read.fold(2);
@@ -112,7 +113,8 @@ test('foldJson adds the canonical JSON of a value, whatever values came before',
   const record = fc.dictionary(fc.constantFrom('a', 'b', '"', 'é'), fc.jsonValue({ maxDepth: 2 }));
   fc.assert(
     fc.property(fc.array(record), (values) => {
-      const [direct, asText] = [new Digest(), new Digest()];
+      const direct = new Digest();
+      const asText = new Digest();
       for (const value of values) direct.foldJson(value);
       for (const value of values) asText.foldText(canonicalJson(value));
       expect(direct.hex()).toBe(asText.hex());

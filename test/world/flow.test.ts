@@ -238,7 +238,8 @@ describe('the loser of a race', () => {
 
   test('stops only interruptible work, and reports the remainder', () => {
     const log = logOf(function* (ctx, say) {
-      const [whole, piece] = [ctx.work(ms(9)), ctx.interruptibleWork(ms(9))];
+      const whole = ctx.work(ms(9));
+      const piece = ctx.interruptibleWork(ms(9));
       yield* ctx.race([piece, ctx.sleep(ms(2))]);
       yield* ctx.work(ms(1));
       say(`${piece.left} ${ctx.clock.monotonic}`);

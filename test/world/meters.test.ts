@@ -88,7 +88,8 @@ describe('the metrics of a process', () => {
     world.node('shop', { actor: shop });
     const told = toldAt([1], world, 'shop');
     drive(world, 2 * SECOND);
-    const [de, fr] = [[['country', 'de']], [['country', 'fr']]];
+    const de = [['country', 'de']];
+    const fr = [['country', 'fr']];
     expect(told[0]?.counters).toEqual([['orders', 4, de], ['orders', 2, fr]]); // prettier-ignore
     expect(told[0]?.histograms).toMatchObject([{ name: 'wait', labels: de, count: 2, sum: 4_000 }, { labels: fr }]);
     expect(world.metrics.counter('shop', 'orders').value).toBe(6);

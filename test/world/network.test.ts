@@ -254,7 +254,8 @@ describe('links', () => {
     const counts = new Map<string, number>();
     let wrong = 0;
     for (let i = 0; i < 30_000; i++) {
-      const [from, to] = [(i * 7) % 61, (i * i) % 101];
+      const from = (i * 7) % 61;
+      const to = (i * i) % 101;
       const link = `${from}→${to}`;
       const row = table.row(from, to);
       if (table.key(row) !== keys.first(from, to) || table.count(row) !== (counts.get(link) ?? 0)) wrong++;

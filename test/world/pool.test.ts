@@ -50,7 +50,8 @@ describe('a pool', () => {
       fc.property(tasks, fc.integer({ min: 1, max: 4 }), (given, size) => {
         const asked: number[] = [];
         const served: number[] = [];
-        let [lent, most] = [0, 0];
+        let lent = 0;
+        let most = 0;
         function* task(ctx: Context<string[]>, i: number, after: number, holds: number): Flow {
           yield* ctx.sleep(ms(after));
           asked.push(i);

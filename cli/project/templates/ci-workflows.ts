@@ -18,7 +18,8 @@ interface Search {
   readonly go: boolean;
 }
 
-const [SHORT, LONG] = ['5m', '40m'];
+const SHORT = '5m';
+const LONG = '40m';
 
 // A JSON string is valid YAML, and escapes any special characters.
 const quoted = (text: string): string => JSON.stringify(text);

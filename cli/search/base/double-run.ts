@@ -28,7 +28,8 @@ export function compareRecordings(reused: Recording, fresh: Recording): Repeated
 
 function compare(reused: Recording, fresh: Recording): Divergence | undefined {
   if ('result' in reused && 'result' in fresh) return firstDivergence(reused.result, fresh.result);
-  const [first, second] = [errorOf(reused), errorOf(fresh)];
+  const first = errorOf(reused);
+  const second = errorOf(fresh);
   return first === second ? undefined : { kind: 'outcome', part: 'error', first, second };
 }
 

@@ -40,7 +40,8 @@ export function compareShards(shards: readonly StoredShard[], warn: (message: st
   ];
   for (const [i, b] of distinct.entries()) {
     for (const a of distinct.slice(0, i)) {
-      const [first, second] = [a.file.record?.code, b.file.record?.code];
+      const first = a.file.record?.code;
+      const second = b.file.record?.code;
       if (first === undefined || second === undefined) continue;
       const names = [...differences(first, second, ['engine']), ...conflictingUses(usesOf(a.file), usesOf(b.file))];
       if (names.length > 0) throw rejection(`${a.path} and ${b.path} did not run the same code`, names);

@@ -91,7 +91,9 @@ function countRun(events: number): void {
 
 // User errors are returned, and only internal errors are thrown.
 serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | FindingEntry | WorkerError> => {
-  [setting, pulse, stopFlag] = [given, heartbeat, new Int32Array(given.stop)];
+  setting = given;
+  pulse = heartbeat;
+  stopFlag = new Int32Array(given.stop);
   try {
     const loaded = await (scenario ??= loadWorkerScenario(setting).then(observed));
     isInvestigating = task.kind === 'investigate';

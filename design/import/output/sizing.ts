@@ -233,7 +233,9 @@ function boundLatencies(order: readonly Service[], of: (service: Service) => Siz
   for (const service of order) {
     const size = of(service);
     const own = size.serviceTime / (1 - MAX_UTILISATION) + ROUND_TRIP;
-    let [mean, variance, slowestCallee] = [own, own * own, 0];
+    let mean = own;
+    let variance = own * own;
+    let slowestCallee = 0;
     for (const callee of calleesOf(service)) {
       const [calleeMean, calleeVariance] = moments.get(callee) ?? [0, 0];
       const share = size.shares.get(callee) ?? 1;

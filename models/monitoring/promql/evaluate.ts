@@ -29,7 +29,8 @@ function evaluate(expression: Expression, now: Evaluation): number | readonly Sa
       return typeof of === 'number' ? -of : unique(of.map((one) => ({ labels: unnamed(one), value: -one.value })));
     }
     case 'binary': {
-      const [left, right] = [evaluate(expression.left, now), evaluate(expression.right, now)];
+      const left = evaluate(expression.left, now);
+      const right = evaluate(expression.right, now);
       if (typeof left === 'number' && typeof right === 'number') return applyOperator(expression.operator, left, right);
       return unique(binary(expression, left, right));
     }

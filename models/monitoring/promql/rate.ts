@@ -19,7 +19,8 @@ const NEAR = 1.1;
 export function increaseOf({ at, values }: Points, from: Micros, to: Micros): number | undefined {
   const intervals = at.length - 1;
   if (intervals < 1) return undefined;
-  const [first, last] = [at[0] as Micros, at[intervals] as Micros];
+  const first = at[0] as Micros;
+  const last = at[intervals] as Micros;
   const start = values[0] as number;
   const increase = values.reduce((sum, value, i) => sum + sinceLast(value, values[i - 1] ?? value), 0);
   const seen = last - first;

@@ -44,7 +44,8 @@ class Replica {
 }
 
 export function lwwKv(random: RandomStream): MaelstromService {
-  const [a, b] = [new Replica(), new Replica()];
+  const a = new Replica();
+  const b = new Replica();
   return {
     handle(_src, request) {
       if (!isKvRequest(request)) return undefined;

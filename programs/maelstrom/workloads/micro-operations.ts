@@ -38,7 +38,8 @@ export function keyPools({ keyCount = 10, maxWritesPerKey = 16 }: WorkloadOption
       const slot = sample();
       if (random.chance(0.5)) return { key: slot.key, value: null };
       if (slot.writes < maxWritesPerKey) return { key: slot.key, value: ++slot.writes };
-      [slot.key, slot.writes] = [nextKey++, 0];
+      slot.key = nextKey++;
+      slot.writes = 0;
       return access();
     }
     return { key: () => sample().key, access };

@@ -102,7 +102,8 @@ function checkUnexpected(operations: readonly Operation[]): Finding {
     for (const value of valuesOf(read)) {
       const add = adds.get(value);
       if (add !== undefined && add.outcome !== 'fail' && add.invoked < read.completed) continue;
-      const [start, details] = [`${describe(read)} returned ${show(value)}`, { facts: { value } }];
+      const start = `${describe(read)} returned ${show(value)}`;
+      const details = { facts: { value } };
       return add?.outcome === 'fail'
         ? violated('failed add', `${start}, although ${describe(add)} failed with ${add.error}`, [add, read], details)
         : violated('unexpected', `${start}, which no client had sent`, [read], details);

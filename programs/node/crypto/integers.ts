@@ -25,7 +25,10 @@ export function gcd(a: bigint, b: bigint): bigint {
 
 /** Returns the modular inverse, by the extended Euclidean algorithm. The arguments must be coprime. */
 export function inverse(value: bigint, modulus: bigint): bigint {
-  let [a, b, x, y] = [value % modulus, modulus, 1n, 0n];
+  let a = value % modulus;
+  let b = modulus;
+  let x = 1n;
+  let y = 0n;
   while (b !== 0n) {
     const quotient = a / b;
     [a, b, x, y] = [b, a - quotient * b, y, x - quotient * y];

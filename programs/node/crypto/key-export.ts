@@ -30,7 +30,8 @@ function reencryptPkcs8(encryption: Encryption, der: Buffer): Buffer {
   const info = readElement(der);
   const derivation = child(info, 0, 1, 0, 1);
   const scheme = child(info, 0, 1, 1).body;
-  const [salt, iv] = [child(derivation, 0).body, scheme.subarray(scheme.length - ivLength)];
+  const salt = child(derivation, 0).body;
+  const iv = scheme.subarray(scheme.length - ivLength);
   for (const bytes of [salt, iv]) bytes.set(randomBytes(source, bytes.length));
   const key = asHost(() => pbkdf2Sync(passphrase, salt, Number(integerAt(derivation, 1)), keyLength, 'sha256'));
   child(info, 1).body.set(encrypt(encryption, key, iv));

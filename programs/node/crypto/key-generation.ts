@@ -73,7 +73,8 @@ const ec: KeyGenerator = (source, template, name: string, parameterEncoding: num
   const { namedCurve = name } = key.getAsymmetricKeyType() === 'ec' ? key.keyDetail({}) : {};
   const order = orderOf(namedCurve);
   const scalar = randomBelow(source, order);
-  const [point, secret] = [multiplyBase(namedCurve, scalar), bytesOf(scalar, byteLength(order))];
+  const point = multiplyBase(namedCurve, scalar);
+  const secret = bytesOf(scalar, byteLength(order));
   if (WITHOUT_OID.test(namedCurve)) return keyFromPoint(namedCurve, point, secret);
   const publicKey = encode(EC_PUBLIC_KEY, encode(TAG.bits, Uint8Array.of(0), point));
   return keyFromParts(partsOf(key).algorithm.whole, sequence(integer(1n), encode(TAG.octets, secret), publicKey));

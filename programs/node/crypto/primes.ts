@@ -53,7 +53,8 @@ function firstPrime(start: bigint, step: bigint, { bits, safe, coprime = 1n }: P
   // A small candidate could itself be one of the divisors.
   const divisors = bits > 16 ? (smallPrimes ??= oddPrimesBelow(SIEVE_LIMIT)) : [];
   const residues = (value: bigint): number[] => divisors.map((divisor) => Number(value % BigInt(divisor)));
-  const [starts, steps] = [residues(start), residues(step)];
+  const starts = residues(start);
+  const steps = residues(step);
   // If p % d = 1, then d divides (p - 1) / 2.
   const lowest = safe === true ? 2 : 1;
   for (let i = 0; i < WINDOW; i++) {

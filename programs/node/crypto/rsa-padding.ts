@@ -51,7 +51,8 @@ export function resaltPss(
   const clearTopBits = (bytes: Buffer): Buffer =>
     bytes.fill(bytes.readUInt8(0) & (0xff >> (8 * length - modulusLength + 1)), 0, 1);
   const block = raw(native().publicEncrypt, plain, signature);
-  const [masked, check] = [block.subarray(-length, -digest.length - 1), block.subarray(-digest.length - 1, -1)];
+  const masked = block.subarray(-length, -digest.length - 1);
+  const check = block.subarray(-digest.length - 1, -1);
   const data = clearTopBits(mask(masked, check, maskHash));
   const salt = data.subarray(data.indexOf(1) + 1);
   salt.set(randomBytes(source, salt.length));

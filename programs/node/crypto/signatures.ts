@@ -35,7 +35,9 @@ interface GroupKey {
 function groupKeyOf(key: KeyHandle): GroupKey {
   const { algorithm, secret } = partsOf(key);
   if (key.getAsymmetricKeyType() === 'dsa') {
-    const [p, order, g] = [integerAt(algorithm, 1, 0), integerAt(algorithm, 1, 1), integerAt(algorithm, 1, 2)];
+    const p = integerAt(algorithm, 1, 0);
+    const order = integerAt(algorithm, 1, 1);
+    const g = integerAt(algorithm, 1, 2);
     return { order, secret: integerOf(secret.body), commit: (nonce) => power(g, nonce, p) };
   }
   const { namedCurve } = key.keyDetail({});
@@ -53,7 +55,8 @@ function signInGroup({ order, secret, commit }: GroupKey, digest: Buffer, extra:
   const leftmostBits = (bytes: Buffer): bigint =>
     integerOf(bytes) >> BigInt(Math.max(0, 8 * bytes.length - bitLength(order)));
   const message = leftmostBits(digest) % order;
-  let [key, value]: [Buffer, Buffer] = [Buffer.alloc(32, 0), Buffer.alloc(32, 1)];
+  let key: Buffer = Buffer.alloc(32, 0);
+  let value: Buffer = Buffer.alloc(32, 1);
   const mac = (...parts: Uint8Array[]): Buffer => createHmac('sha256', key).update(Buffer.concat(parts)).digest();
   const reseed = (separator: number, ...input: Buffer[]): void => {
     key = mac(value, Uint8Array.of(separator), ...input);

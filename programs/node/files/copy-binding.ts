@@ -83,7 +83,8 @@ function copyTree(modules: Modules, from: string, to: string, options: TreeOptio
   const [force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps] = options;
   fs.mkdirSync(to, { recursive: true });
   for (const name of fs.readdirSync(from)) {
-    const [source, target] = [path.join(from, name), path.join(to, name)];
+    const source = path.join(from, name);
+    const target = path.join(to, name);
     const stats = dereference ? fs.statSync(source) : fs.lstatSync(source);
     if (stats.isSymbolicLink()) copyLink(modules, source, target, verbatimSymlinks);
     else if (stats.isDirectory()) copyTree(modules, source, target, options);
@@ -97,7 +98,8 @@ function copyLink({ fs, path }: Modules, from: string, to: string, isVerbatim: b
   const resolved = (link: string): string => path.resolve(path.dirname(link), fs.readlinkSync(link));
   const isDirectory = (one: string): boolean => fs.statSync(one, { throwIfNoEntry: false })?.isDirectory() === true;
   if (fs.lstatSync(to, { throwIfNoEntry: false })?.isSymbolicLink()) {
-    const [wanted, present] = [resolved(from), resolved(to)];
+    const wanted = resolved(from);
+    const present = resolved(to);
     if (!isVerbatim && isDirectory(wanted) && isWithin(present, wanted))
       reject('CP_EINVAL', `Cannot copy ${wanted} to a subdirectory of self ${present}`);
     if (!isVerbatim && isDirectory(to) && isWithin(wanted, present))

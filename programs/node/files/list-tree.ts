@@ -8,7 +8,10 @@ import { direntTypeOf } from './stats.ts';
 /** Lists breadth first, and follows symbolic links. With types, it also returns the directories and their sizes. */
 export function listTree(calls: SystemCalls, root: Path, encoding: unknown, withTypes: boolean): readonly unknown[] {
   const pathOf = (relative: string): Path => Buffer.from(`${bytesOf(root)}/${relative}`, 'latin1');
-  const [names, types, counts, directories]: [unknown[], number[], number[], string[]] = [[], [], [], ['']];
+  const names: unknown[] = [];
+  const types: number[] = [];
+  const counts: number[] = [];
+  const directories: string[] = [''];
   for (const directory of directories) {
     const entries = calls.opendir(directory === '' ? root : pathOf(directory)).sorted();
     counts.push(entries.length);

@@ -120,7 +120,8 @@ export function statWatcherClass(thread: Thread, calls: SystemCalls): new (isBig
         task = thread.loop.after(Math.max(1, interval) * 1_000, poll, false);
         const node = attempt(() => calls.find(path));
         const [status, fields] = node instanceof Errno ? [node.errno, MISSING] : [0, statFieldsOf(node)];
-        const [before, statusBefore] = [known, lastStatus ?? 0];
+        const before = known;
+        const statusBefore = lastStatus ?? 0;
         const differs = lastStatus === 0 && fields.some((value, i) => value !== before[i] && !IGNORED.has(i));
         lastStatus = status;
         if (status === 0) known = fields;

@@ -111,7 +111,8 @@ export interface NodeLibrary {
 export function makeLibrary(process: object, features: readonly Feature[]): NodeLibrary {
   const merged = <K extends 'bindings' | 'modules'>(key: K): NonNullable<Feature[K]> =>
     Object.assign(Object.create(null), ...features.map((feature) => feature[key])) as NonNullable<Feature[K]>;
-  const [bindings, modules] = [merged('bindings'), merged('modules')];
+  const bindings = merged('bindings');
+  const modules = merged('modules');
   const fresh = new Set(features.flatMap((feature) => feature.fresh ?? []));
   const bound = new Map<string, object>();
   const cache = new Map<string, { exports: Exports }>();

@@ -28,7 +28,8 @@ export function forDebugger(code: string, file: string | undefined, sources: Sou
   if (inspector?.url() === undefined || file === undefined || !sources.isOfHost(file)) return code;
   const onHost = sources.files.mounts.toHost(file);
   const annotate = (): string => {
-    const [text, url] = [sources.files.read(file), pathToFileURL(onHost)];
+    const text = sources.files.read(file);
+    const url = pathToFileURL(onHost);
     const source = { text, file: onHost, isModule: sources.format(file) === 'module', wantsMap: true } as const;
     const generated = (): object =>
       isTypeScript(file) ? JSON.parse(compileTypeScript(source, sources.settings)) : { mappings: identity(code) };
@@ -63,11 +64,13 @@ function declaredMap(code: string, script: URL, { files }: Sources): Payload | u
 
 /** Returns the mappings from each word and closing brace of a script to itself. */
 function identity(code: string): string {
-  let [lastLine, lastColumn] = [0, 0];
+  let lastLine = 0;
+  let lastColumn = 0;
   const lines = code.split(/\r\n|[\n\r\u2028\u2029]/).map((text, line) =>
     Array.from(text.matchAll(/[\w$]+|\}/g), ({ index }, nth) => {
       const fields = [nth === 0 ? index : index - lastColumn, 0, line - lastLine, index - lastColumn];
-      [lastLine, lastColumn] = [line, index];
+      lastLine = line;
+      lastColumn = index;
       return fields.map(encodeVlq).join('');
     }).join(','),
   );

@@ -19,7 +19,9 @@ export function replacementsOf(
 ): (request: string) => (() => unknown) | undefined {
   const merged = (kind: 'modules' | 'packages' | 'addons'): Map<string, () => unknown> =>
     new Map(features.flatMap((feature) => Object.entries(feature[kind] ?? {})));
-  const [modules, packages, addons] = [merged('modules'), merged('packages'), merged('addons')];
+  const modules = merged('modules');
+  const packages = merged('packages');
+  const addons = merged('addons');
   const created = new Map<() => unknown, unknown>();
   const typeScriptRunner = (): object => {
     useTypeScript();

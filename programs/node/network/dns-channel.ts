@@ -68,7 +68,8 @@ class Channel {
   }
 
   setLocalAddress(first: string, second?: string): void {
-    const [one, other] = [canonical(first), second === undefined ? undefined : canonical(second)];
+    const one = canonical(first);
+    const other = second === undefined ? undefined : canonical(second);
     if (one === undefined) throw invalid('Invalid first argument.');
     if (second !== undefined && other === undefined) throw invalid('Invalid second argument.');
     if (other !== undefined && familyOf(one) === familyOf(other))

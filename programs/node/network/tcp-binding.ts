@@ -56,7 +56,8 @@ class TCP extends SocketHandle<Connection> {
     const address = parseAddress(text, family);
     if (address === undefined || this.#binding !== undefined || this.stream !== undefined) return uv('EINVAL');
     this.#family = family;
-    const [isV6Only, isShared] = [(flags & IPV6_ONLY) !== 0, (flags & REUSE_PORT) !== 0];
+    const isV6Only = (flags & IPV6_ONLY) !== 0;
+    const isShared = (flags & REUSE_PORT) !== 0;
     const binding = this.network.tcp.bind({ address, port: port & 0xffff, isV6Only, isShared });
     if (typeof binding !== 'number') this.#binding = binding;
     else if (binding === uv('EADDRINUSE')) this.#delayedError = binding;

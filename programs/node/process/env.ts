@@ -9,7 +9,8 @@ const truncated = (text: string): string => text.split('\0', 1)[0] as string;
 export function makeEnv(initial: Readonly<Record<string, string>>): Record<string, string | undefined> {
   const set = (target: object, key: string | symbol, given: unknown): boolean => {
     // A template literal throws a TypeError for a symbol, as Node does.
-    const [name, value] = [truncated(`${key as string}`), truncated(`${given as string}`)];
+    const name = truncated(`${key as string}`);
+    const value = truncated(`${given as string}`);
     // setenv rejects these names, and Node ignores its error.
     if (name === '' || name.includes('=')) return true;
     return Reflect.defineProperty(target, name, { value, writable: true, enumerable: true, configurable: true });

@@ -37,7 +37,8 @@ const slidingWindowClass = (thread: Thread, given: PerformanceBinding): unknown 
     const [lowest, highest, figures, count, isTimed, size] = args;
     const create = (): Histogram => new given.Histogram(lowest, highest, figures);
     const chunks = new Map<number, Histogram>();
-    let [start, records] = [thread.readClock(), 0];
+    let start = thread.readClock();
+    let records = 0;
     const rotate = (): number => {
       const latest = Math.floor((isTimed ? (thread.readClock() - start) * 1_000 : records - 1) / Number(size));
       for (const index of chunks.keys()) {
@@ -61,7 +62,8 @@ const slidingWindowClass = (thread: Thread, given: PerformanceBinding): unknown 
       },
       reset() {
         chunks.clear();
-        [start, records] = [thread.readClock(), 0];
+        start = thread.readClock();
+        records = 0;
       },
     };
   };

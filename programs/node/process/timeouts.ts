@@ -67,7 +67,8 @@ function isBackoff(thread: Thread, timer: TimerLink, faultAge: number): boolean 
 }
 
 export function timeoutIn(thread: Thread, { age, connectionAge = age, faultAge }: Wait): TimeoutState {
-  const [began, opened] = [(thread.loop.now - age) / 1_000, (thread.loop.now - connectionAge) / 1_000];
+  const began = (thread.loop.now - age) / 1_000;
+  const opened = (thread.loop.now - connectionAge) / 1_000;
   for (const list of Object.values(timersOf(thread).timerListMap))
     for (let timer = list._idlePrev; timer !== list; timer = timer._idlePrev) {
       // An HTTP server's own interval only ends incoming requests.

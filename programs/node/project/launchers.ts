@@ -63,7 +63,8 @@ export interface Arguments {
 export function argumentsOf(args: readonly string[], own: string, isMixed = false): Arguments {
   const known = own.split(' ');
   const found: [string, string][] = [];
-  const [others, rest]: [string[], string[]] = [[], []];
+  const others: string[] = [];
+  const rest: string[] = [];
   let i = 0;
   while (i < args.length && (isMixed || args[i]?.startsWith('-') === true)) {
     const word = args[i++] as string;

@@ -27,7 +27,8 @@ export const parsedTsconfigs = (): Tsconfig[] => [...parsed.values()];
 function read(path: string): Tsconfig {
   const config = parseTsconfig(path);
   const json = JSON.stringify(config);
-  const [matchPaths, matchFile] = [createPathsMatcher({ path, config }), createFilesMatcher({ path, config }, true)];
+  const matchPaths = createPathsMatcher({ path, config });
+  const matchFile = createFilesMatcher({ path, config }, true);
   const references = (config.references ?? [])
     .map((reference) => resolve(dirname(path), reference.path))
     .map((target) => (hostFiles.isFile(target) ? target : join(target, 'tsconfig.json')))

@@ -33,7 +33,8 @@ export class TimeZone {
 
   /** Converts local time to UTC. A skipped or repeated time uses the offset before the transition, as in ECMAScript. */
   toUtc(local: number): number {
-    const [before, after] = [this.offsetAt(local - DAY), this.offsetAt(local + DAY)];
+    const before = this.offsetAt(local - DAY);
+    const after = this.offsetAt(local + DAY);
     if (before === after || this.offsetAt(local - before) === before) return local - before;
     return local - (this.offsetAt(local - after) === after ? after : before);
   }

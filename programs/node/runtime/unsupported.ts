@@ -6,7 +6,8 @@ import type { Thread } from './thread.ts';
 import { CANNOT_RUN } from '../../os/base/refusals.ts';
 
 function refusalBy(packages: readonly string[], what: string, instead: string): Error {
-  const [inner, outer] = [packages[0], packages.at(-1)];
+  const inner = packages[0];
+  const outer = packages.at(-1);
   const user = inner === undefined ? '' : `, which the package ${inner} uses${inner === outer ? '' : ` for ${outer}`},`;
   const message = `${what}${user} ${CANNOT_RUN}: ${adviceFor(packages, instead)}`;
   return Object.assign(new Error(message), { code: 'ERR_ORRERY_UNSUPPORTED' });

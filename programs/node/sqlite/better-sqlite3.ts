@@ -85,7 +85,10 @@ class NativeDatabase {
   constructor(vfs: Vfs, Failure: SqliteError, ...args: OpenArguments) {
     const [path, name, memory, readonly, mustExist, timeout, logger, serialized] = args;
     if (serialized) throw refusal('opening a database from a Buffer', 'write it to a file and open that');
-    [this.name, this.memory, this.readonly, this.logger] = [name, memory, readonly, logger];
+    this.name = name;
+    this.memory = memory;
+    this.readonly = readonly;
+    this.logger = logger;
     this.connection = new Connection(vfs, {
       path,
       timeout,

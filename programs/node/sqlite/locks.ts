@@ -4,7 +4,11 @@
  */
 import type { Wasm } from './webassembly.ts';
 
-const [NONE, SHARED, RESERVED, PENDING, EXCLUSIVE] = [0, 1, 2, 3, 4];
+const NONE = 0;
+const SHARED = 1;
+const RESERVED = 2;
+const PENDING = 3;
+const EXCLUSIVE = 4;
 const WAL_LOCK = { unlock: 1, shared: 4 };
 const REGION_BYTES = 32_768;
 

@@ -264,7 +264,9 @@ class StatementMethods implements Emitter {
     const scheduler = schedulers.get(database);
     if (scheduler === undefined) throw new TypeError('Database object expected');
     if (typeof sql !== 'string') throw new TypeError('SQL query expected');
-    [this.sql, this.#database, this.#scheduler] = [sql, database, scheduler];
+    this.sql = sql;
+    this.#database = database;
+    this.#scheduler = scheduler;
     const work = (): Statement => (this.#statement = new Statement(scheduler.use(), sql));
     const failed = (): void => void (this.#state = 'failed');
     scheduler.schedule({ target: this, callback, work, failed }, false, () => this.#resume());

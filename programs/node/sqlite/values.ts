@@ -4,7 +4,10 @@ import type { Wasm } from './webassembly.ts';
 /** A bigint is an INTEGER, and a number is a REAL. Each driver converts these to its own types. */
 export type Value = null | bigint | number | string | Uint8Array;
 
-const [INTEGER, REAL, TEXT, BLOB] = [1, 2, 3, 4];
+const INTEGER = 1;
+const REAL = 2;
+const TEXT = 3;
+const BLOB = 4;
 /** Makes SQLite copy a string or a blob. */
 const TRANSIENT = -1;
 

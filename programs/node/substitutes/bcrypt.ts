@@ -12,7 +12,8 @@ import {
 import { getsLowCost, LOW_COST, nextSalt, passwordHash } from '../../os/passwords/hashing.ts';
 
 const ALPHANUMERIC = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
-const [BASE64, RADIX64] = [`${ALPHANUMERIC}+/`, `./${ALPHANUMERIC}`];
+const BASE64 = `${ALPHANUMERIC}+/`;
+const RADIX64 = `./${ALPHANUMERIC}`;
 const KEY_BYTES = 72;
 const DEFAULT_COST = 12;
 
@@ -92,7 +93,8 @@ export const bcryptAddon = (thread: Thread): object => ({
 const parseStored = (hash: string): Setting | undefined => (hash.length === 60 ? parse(hash, /^2[abxy]$/) : undefined);
 
 function verify(password: unknown, stored: unknown): boolean {
-  const [key, hash] = [bufferOf(password), bufferOf(stored).toString()];
+  const key = bufferOf(password);
+  const hash = bufferOf(stored).toString();
   const setting = parseStored(hash);
   return setting !== undefined && hashWith(key, setting) === hash;
 }

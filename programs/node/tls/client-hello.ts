@@ -13,7 +13,10 @@ export interface ClientHello {
 export const uint16At = (text: string, at: number): number => text.charCodeAt(at) * 256 + text.charCodeAt(at + 1);
 
 /** The offsets in the record. */
-const [TYPE, LENGTH, VERSION, SESSION_ID] = [5, 6, 9, 43];
+const TYPE = 5;
+const LENGTH = 6;
+const VERSION = 9;
+const SESSION_ID = 43;
 
 /** Returns undefined unless the record holds exactly one whole ClientHello. */
 export function clientHelloIn(bytes: Buffer): ClientHello | undefined {

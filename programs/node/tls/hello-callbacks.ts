@@ -45,7 +45,8 @@ export class HelloCallbacks {
   }
 
   #resume(): void {
-    const [codec, hello] = [this.#codec, this.#hello];
+    const codec = this.#codec;
+    const hello = this.#hello;
     if (hello === undefined || this.#awaitsSession || codec.hasSent) return;
     const { sessionId, extensions } = hello;
     if (this.#due.has('onclienthello')) {

@@ -11,7 +11,8 @@ const TLS_1_2 = 0x303;
 const CERTIFICATE_MESSAGE = 11;
 
 export function authoritiesIn(archive: ArrayBufferView, ...passphrase: readonly ArrayBufferView[]): Certificate[] {
-  const [client, server] = [createContext(), createContext()];
+  const client = createContext();
+  const server = createContext();
   server.loadPKCS12(archive, ...passphrase);
   const hello = outputOf(client, false, (codec) => codec.call('start'));
   const records = outputOf(server, true, (codec) => codec.decode(hello));

@@ -103,11 +103,13 @@ export class RecordReader {
   next(): Buffer | undefined {
     const input = this.#input;
     if (input.length < HEADER) return undefined;
-    const [type, size] = [input.charCodeAt(0), uint16At(input, 3)];
+    const type = input.charCodeAt(0);
+    const size = uint16At(input, 3);
     const isRecord = type >= TYPE.first && type <= TYPE.data && input[1] === '\x03' && size <= MAX_BODY;
     const end = isRecord ? HEADER + size : input.length;
     if (input.length < end) return undefined;
-    const [bytes, id] = [input.slice(0, end), input.slice(ID_START, ID_END)];
+    const bytes = input.slice(0, end);
+    const id = input.slice(ID_START, ID_END);
     this.#input = input.slice(end);
     const record = this.#standIns.records.get(id);
     // OpenSSL rejects a stand-in that has been changed or replayed, as it would reject the real record.

@@ -126,7 +126,8 @@ class TlsHandle extends TlsStream {
       const [leaf, ...others] = this.#peerChain();
       // Without a certificate the result does not depend on the time.
       if (leaf === undefined) return this.codec.call('verifyError');
-      const [peer, now] = [this.#isServer ? 'client' : 'server', this.thread.machine.wall() / 1_000] as const;
+      const peer = this.#isServer ? 'client' : 'server';
+      const now = this.thread.machine.wall() / 1_000;
       verdict = { failure: verify({ sent: [leaf, ...others], peer, store: this.#storeForPeer(), now }) };
     }
     this.#own.verdict = verdict;

@@ -145,7 +145,8 @@ export class Mounts {
   /** Returns the target that a symbolic link of the host has on the machine. */
   linkTarget(path: string, target: string): string {
     const { host } = this;
-    const [written, real] = [host.withSlashes(target), host.real(this.toHost(path))];
+    const written = host.withSlashes(target);
+    const real = host.real(this.toHost(path));
     const named = host.path.resolve(this.toHost(posix.dirname(path)), target);
     const found = [named, real ?? named].find((one) => [...this.visible].some((folder) => host.isInside(one, folder)));
     if (found === undefined) return written;

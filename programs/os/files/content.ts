@@ -30,7 +30,8 @@ export class Content {
   }
 
   reserve(at: number, length: number): void {
-    const [first, end] = [Math.floor(at / PAGE), Math.ceil((at + length) / PAGE)];
+    const first = Math.floor(at / PAGE);
+    const end = Math.ceil((at + length) / PAGE);
     const last = this.reserved.at(-1);
     if (last !== undefined && last[0] <= first && first <= last[1]) last[1] = Math.max(last[1], end);
     else this.reserved.push([first, end]);

@@ -102,7 +102,9 @@ const DECODERS: Readonly<Record<Exclude<RecordType, 'ANY'>, (from: Reader, end: 
     return entries;
   },
   SRV(from) {
-    const [priority, weight, port] = [from.number(2), from.number(2), from.number(2)];
+    const priority = from.number(2);
+    const weight = from.number(2);
+    const port = from.number(2);
     return { name: from.name(), port, priority, weight };
   },
   SOA: (from) => ({
@@ -115,7 +117,8 @@ const DECODERS: Readonly<Record<Exclude<RecordType, 'ANY'>, (from: Reader, end: 
     minttl: from.number(4),
   }),
   NAPTR(from) {
-    const [order, preference] = [from.number(2), from.number(2)];
+    const order = from.number(2);
+    const preference = from.number(2);
     const texts = { flags: from.text(), service: from.text(), regexp: from.text() };
     return { ...texts, replacement: from.name(), order, preference };
   },
@@ -159,7 +162,11 @@ function decodeRecords(from: Reader, count: number): readonly DnsRecord[] {
   const records: DnsRecord[] = [];
   for (let i = 0; i < count; i++) {
     from.name();
-    const [code, , ttl, size] = [from.number(2), from.number(2), from.number(4), from.number(2)];
+    const code = from.number(2);
+    // The class is always IN.
+    from.number(2);
+    const ttl = from.number(4);
+    const size = from.number(2);
     const end = from.at + size;
     const type = (Object.keys(DECODERS) as (keyof typeof DECODERS)[]).find((one) => TYPES[one] === code);
     if (type !== undefined) records.push({ type, ttl, value: DECODERS[type](from, end) });

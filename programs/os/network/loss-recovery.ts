@@ -119,7 +119,8 @@ export class LossRecovery {
 
   private pieceAt(seq: number): Piece | undefined {
     const { flying } = this.sender;
-    let [low, high] = [0, flying.length - 1];
+    let low = 0;
+    let high = flying.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((flying[middle] as Piece).seq < seq) low = middle + 1;

@@ -89,7 +89,8 @@ function streamOf(headers: ReadonlyMap<string, string>): Stream {
 
 /** A gRPC call counts with its first message. The further messages of a stream are one-way messages. */
 export function http2Decoder(messages: Messages): Decoder {
-  const [requests, responses] = [new PartReader(), new PartReader()];
+  const requests = new PartReader();
+  const responses = new PartReader();
   const streams = new Map<number, Stream>();
   let preface = PREFACE.length;
   const reportExpected = (id: number, { call }: Stream, expected: Expected): void => {
@@ -116,7 +117,8 @@ export function http2Decoder(messages: Messages): Decoder {
       for (const { id, isLast, headers, hasData, isReset } of responses.read(bytes)) {
         const stream = streams.get(id);
         if (stream === undefined) continue;
-        const [status, grpcStatus] = [Number(headers?.get(':status')), Number(headers?.get('grpc-status'))];
+        const status = Number(headers?.get(':status'));
+        const grpcStatus = Number(headers?.get('grpc-status'));
         stream.isError ||= status >= 400 || grpcStatus > 0;
         stream.isServerError ||= isServerError(status, grpcStatus);
         if (stream.isGrpc && hasData && stream.hasResponseData === true) messages.message(stream.name);

@@ -146,12 +146,14 @@ function readKey(pem: string): KeyObject {
 }
 
 function deriveKey(seed: string): KeyObject {
-  const [secret, curve] = [hash(seed), createECDH('prime256v1')];
+  const secret = hash(seed);
+  const curve = createECDH('prime256v1');
   // A valid key is less than the order of the curve.
   secret.writeUInt8(secret.readUInt8(0) & 0x7f);
   curve.setPrivateKey(secret);
   const point = curve.getPublicKey();
-  const [x, y] = [point.toString('base64url', 1, 33), point.toString('base64url', 33)];
+  const x = point.toString('base64url', 1, 33);
+  const y = point.toString('base64url', 33);
   return createPrivateKey({ format: 'jwk', key: { kty: 'EC', crv: 'P-256', d: secret.toString('base64url'), x, y } });
 }
 
@@ -167,7 +169,9 @@ const nameOf = ({ name }: Party): Buffer =>
   sequence(encode(TAG.set, sequence(oid(OID.commonName), encode(TAG.text, Buffer.from(name)))));
 
 function alternativeName(name: string): Buffer {
-  const [dns, uri, address] = [TAG.implicit + 2, TAG.implicit + 6, TAG.implicit + 7];
+  const dns = TAG.implicit + 2;
+  const uri = TAG.implicit + 6;
+  const address = TAG.implicit + 7;
   if (isIPv4(name)) return encode(address, Buffer.from(name.split('.').map(Number)));
   if (!isIPv6(name)) return encode(name.includes('://') ? uri : dns, Buffer.from(name));
   const [head = '', tail = ''] = new URL(`http://[${name.replace(/%.*/, '')}]`).hostname

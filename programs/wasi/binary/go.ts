@@ -11,7 +11,8 @@ export const GO_STACK_POINTER = 'orrery:sp';
 export const GO_GOROUTINE = 'orrery:g';
 export const goStubOf = (index: number): string => `orrery:stub:${index}`;
 
-const [CALL, DROP] = [0x10, 0x1a];
+const CALL = 0x10;
+const DROP = 0x1a;
 /** A stub only loads its arguments, calls the import and stores the result. */
 const MAX_STUB = 256;
 const COMPILER = 'Go cmd/compile';

@@ -85,7 +85,9 @@ export function withMemoryLimit(sections: readonly Section[], limit: number): re
 }
 
 function readImport(reader: Reader, body: Buffer): Import {
-  const [module, name, kind] = [reader.name(), reader.name(), reader.byte()];
+  const module = reader.name();
+  const name = reader.name();
+  const kind = reader.byte();
   if (kind > Kind.tag) throw malformed(`the import ${module}.${name} is of an unknown kind`);
   const start = reader.at;
   if (kind !== Kind.function && kind !== Kind.memory) reader.byte();

@@ -12,7 +12,10 @@ import { FileDescriptor } from './open-file.ts';
 import { OPEN_FLAGS } from '../../os/base/linux.ts';
 
 const UMASK = 0o022;
-const [ACCESSED, ACCESSED_NOW, MODIFIED, MODIFIED_NOW] = [1, 2, 4, 8];
+const ACCESSED = 1;
+const ACCESSED_NOW = 2;
+const MODIFIED = 4;
+const MODIFIED_NOW = 8;
 
 /** A directory that is open when the program starts. It is looked up on first use, because mounting takes time. */
 export class Preopen implements Descriptor {

@@ -11,7 +11,8 @@ const HEADER = { count: 8, names: 32, units: 40, files: 48, values: 56, function
 const FUNC = { name: 4, sp: 16, file: 20, line: 24, tableCount: 28, unit: 32, flags: 41, tables: 44 };
 const INLINED = { name: 4, parent: 8, size: 16 };
 const MODULE = { funcData: 320 };
-const [INLINE_INDEX, INLINE_TREE] = [2, 3];
+const INLINE_INDEX = 2;
+const INLINE_TREE = 3;
 /** The flags of functions that start a stack or switch to another. */
 const ENDS_STACK = 3;
 /** A program counter is the number of a function, followed by 16 bits for a position in it. */
@@ -39,7 +40,8 @@ export class GoStack {
     this.memory = memory;
     const frames: GoFrame[] = [];
     for (let sp = stackPointer; this.header >= 0 && frames.length < MAX_FRAMES;) {
-      const [index, position] = [this.u32(sp + 2) - FIRST_FUNCTION, this.u32(sp) & 0xffff];
+      const index = this.u32(sp + 2) - FIRST_FUNCTION;
+      const position = this.u32(sp) & 0xffff;
       if (index < 0 || index >= this.u32(this.header + HEADER.count)) break;
       const func = this.table('functions') + this.u32(this.table('functions') + 8 * index + 4);
       if (this.u32(func + FUNC.flags) & ENDS_STACK) break;
@@ -73,7 +75,7 @@ export class GoStack {
       const byte = this.memory[at++] ?? 0;
       return byte < 0x80 ? byte : (byte & 0x7f) + 0x80 * next();
     };
-    for (let [value, end] = [-1, 0]; at === start || this.memory[at];) {
+    for (let value = -1, end = 0; at === start || this.memory[at];) {
       const change = next();
       value += -(change & 1) ^ (change >>> 1);
       end += next();

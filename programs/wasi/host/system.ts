@@ -169,7 +169,8 @@ export class System implements WasiContext {
     const provided = this.imports();
     const calls = this.binary.imports.map(({ module, name }, index) => {
       const call = provided.map((imports) => imports[module]).find((all) => Object.hasOwn(all ?? {}, name))?.[name];
-      const [what, instead] = [`the import ${module}.${name}`, 'avoid the code that calls it'];
+      const what = `the import ${module}.${name}`;
+      const instead = 'avoid the code that calls it';
       // Only WASI's functions are known to return an error number.
       const missing = (): number =>
         module === WASI ? this.unsupported(what, instead) : this.end({ kind: 'unsupported', what, instead });

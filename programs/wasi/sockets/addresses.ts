@@ -5,7 +5,8 @@ import type { Memory } from '../memory.ts';
 /** Linux's numbers. */
 export const Domain = { none: 0, unix: 1, ip4: 2, ip6: 10 } as const;
 
-const [DATA, MAX_LENGTH] = [8, 108];
+const DATA = 8;
+const MAX_LENGTH = 108;
 
 /** For a Unix socket, `address` is the path as latin1 text, and the port is 0. */
 export interface Address extends Endpoint {
@@ -14,7 +15,8 @@ export interface Address extends Endpoint {
 
 export function readAddress(memory: Memory, at: number): Address {
   const word = memory.u32(at);
-  const [domain, port] = [word & 0xffff, word >>> 16];
+  const domain = word & 0xffff;
+  const port = word >>> 16;
   const bytes = memory.range(at + DATA, MAX_LENGTH);
   if (domain === Domain.ip4) return { domain, port, address: bytes.subarray(0, 4).join('.') };
   if (domain !== Domain.ip6) return { domain, port, address: bytes.toString('latin1', 0, memory.u32(at + 4)) };

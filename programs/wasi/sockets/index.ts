@@ -13,8 +13,10 @@ import { optionOf, Socket } from './socket.ts';
 import { StreamSocket } from './stream-socket.ts';
 import { TcpSocket } from './tcp-socket.ts';
 
-const [STREAM, DATAGRAM] = [1, 2];
-const [PEEK, DONT_WAIT] = [2, 64];
+const STREAM = 1;
+const DATAGRAM = 2;
+const PEEK = 2;
+const DONT_WAIT = 64;
 
 /** Makes a call whose first argument is a socket. The action returns 0 or a negated `ERRNO`. */
 const socketCall =

@@ -41,7 +41,8 @@ export class LocalSocket extends StreamSocket<UnixSocket> {
     const key = this.keyOf(address.address || UNNAMED.address, 'createSocket');
     if (key instanceof Errno) return -ERRNO[key.code === 'EEXIST' ? 'EADDRINUSE' : key.code];
     if (this.context.network.unix.has(key)) return -ERRNO.EADDRINUSE;
-    [this.key, this.local] = [key, address];
+    this.key = key;
+    this.local = address;
     return 0;
   }
 
@@ -61,7 +62,8 @@ export class LocalSocket extends StreamSocket<UnixSocket> {
     if (key instanceof Errno) return -ERRNO[key.code];
     const listener = this.context.network.unix.get(key);
     if (listener === undefined) return -ERRNO.ECONNREFUSED;
-    [this.stream, this.peer] = [new UnixSocket(), address];
+    this.stream = new UnixSocket();
+    this.peer = address;
     listener.waiting.push(this.stream.peer);
     return 0;
   }

@@ -7,7 +7,8 @@ import { fromKernel, Socket, type Received } from './socket.ts';
 import { ValveReader } from './valve-reader.ts';
 import { isStandIn } from '../../os/tls/record-layout.ts';
 
-const [READING, WRITING] = [1, 2];
+const READING = 1;
+const WRITING = 2;
 /** The limit of one write. Without it, each attempt would convert the whole rest of a large buffer. */
 const MAX_WRITE = 256 * 1024;
 

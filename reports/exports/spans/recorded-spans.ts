@@ -14,7 +14,8 @@ export function recordedSpans(result: RunResult, trace: TraceData): readonly Run
   const operations = new Map<number, RunSpan>();
   for (const operation of result.operations) {
     const { id, client, invokedAt: start } = operation;
-    const [node, name] = [client.split('/')[0] as string, formatRequest(operation)];
+    const node = client.split('/')[0] as string;
+    const name = formatRequest(operation);
     const span: RunSpan = { type: 'operation', index: spans.length, parent: -1, node, name, start, operation: id };
     spans.push(span);
     operations.set(id, span);

@@ -93,7 +93,8 @@ class RequestHandler {
   }
 
   private compare(): EngineResponse<'compare'> {
-    const [first, second] = [this.kept.get('recorded')?.trace, this.kept.get('changed')?.trace];
+    const first = this.kept.get('recorded')?.trace;
+    const second = this.kept.get('changed')?.trace;
     const divergence = first === undefined || second === undefined ? undefined : firstDifference(first, second);
     return divergence === undefined ? {} : { divergence };
   }

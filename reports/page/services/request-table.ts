@@ -50,7 +50,8 @@ export class RequestTable {
   /** Applies the filters. */
   show(): void {
     const { requests, selections } = this.#data;
-    const [kind, node] = [this.#kind.value, this.#node.value];
+    const kind = this.#kind.value;
+    const node = this.#node.value;
     const words = this.#search.value.toLowerCase().match(/\S+/g) ?? [];
     const hasWords = (index: number): boolean =>
       words.every((word) => hasWord((this.#texts ??= requests.map(searchText))[index] as string, word));
@@ -106,7 +107,8 @@ export class RequestTable {
 
   /** Marks the last matching request that started at or before the cursor, and scrolls to it. */
   #follow(): void {
-    const [selected, now] = [this.#panes?.store.row ?? 0, this.#now];
+    const selected = this.#panes?.store.row ?? 0;
+    const now = this.#now;
     this.#cursor = `${selected} ${now}`;
     const place = this.#matching.findLastIndex((index) => {
       const { at, row } = this.#request(index);
@@ -119,7 +121,8 @@ export class RequestTable {
     current.setAttribute('aria-current', 'true');
     // `scrollIntoView` would scroll the page too.
     const frame = byId('request-frame');
-    const [inner, outer] = [current.getBoundingClientRect(), frame.getBoundingClientRect()];
+    const inner = current.getBoundingClientRect();
+    const outer = frame.getBoundingClientRect();
     if (inner.top < outer.top + 20 || inner.bottom > outer.bottom)
       frame.scrollTop += inner.top - outer.top - outer.height / 2;
   }

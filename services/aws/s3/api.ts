@@ -155,7 +155,8 @@ export function s3Api(env: Environment, store: Store, domains: readonly string[]
         text: () => describe(name, request, address),
         isBatch: operation === deleteObjects,
         async run(failsEntry) {
-          const [bucketName, key] = [percentDecoded(address.bucketName), percentDecoded(address.key)];
+          const bucketName = percentDecoded(address.bucketName);
+          const key = percentDecoded(address.key);
           checkRequestTime(given);
           signatures?.checkRequest(given);
           const response = await perform(operation, {

@@ -48,7 +48,8 @@ export function checkLifecycle({ configurations, created }: Bucket, now: number)
 }
 
 export function listBuckets(request: S3Request): ApiResponse {
-  const [prefix, after = ''] = [request.query.get('prefix'), request.query.get('continuation-token')];
+  const prefix = request.query.get('prefix');
+  const after = request.query.get('continuation-token') ?? '';
   const all = [...request.store.buckets.values()]
     .filter(({ name }) => name.startsWith(prefix ?? '') && name > after)
     .sort((a, b) => compareKeys(a.name, b.name));

@@ -16,7 +16,8 @@ function crc(polynomialHigh: number, polynomialLow: number): (data: Buffer) => B
   const createTable = (): Int32Array => {
     const entries = new Int32Array(512);
     for (let byte = 0; byte < 256; byte++) {
-      let [high, low] = [0, byte];
+      let high = 0;
+      let low = byte;
       for (let bit = 0; bit < 8; bit++) {
         const mask = -(low & 1);
         low = ((low >>> 1) | (high << 31)) ^ (polynomialLow & mask);
@@ -28,7 +29,8 @@ function crc(polynomialHigh: number, polynomialLow: number): (data: Buffer) => B
   };
   return (data) => {
     const entries = (table ??= createTable());
-    let [high, low] = [isWide ? -1 : 0, -1];
+    let high = isWide ? -1 : 0;
+    let low = -1;
     for (let i = 0; i < data.length; i++) {
       const at = 2 * ((low ^ (data[i] as number)) & 0xff);
       low = ((low >>> 8) | (high << 24)) ^ (entries[at + 1] as number);

@@ -19,7 +19,8 @@ const matches = (list: string, { data }: StoredVersion): boolean =>
  * already has this version.
  */
 export function isModified({ headers, env }: S3Request, version: StoredVersion, prefix = ''): boolean {
-  const [match, noneMatch] = [headers[`${prefix}if-match`], headers[`${prefix}if-none-match`]];
+  const match = headers[`${prefix}if-match`];
+  const noneMatch = headers[`${prefix}if-none-match`];
   const time = (name: string): number => Date.parse(headers[prefix + name] ?? '');
   const modified = dateOf(version.modified).getTime();
   if (match === undefined ? modified > time('if-unmodified-since') : !matches(match, version))
@@ -41,7 +42,8 @@ export function checkIfMatch(etag: string | undefined, current: StoredVersion | 
  */
 export async function conditionally<T>(request: S3Request, bucket: Bucket, commit: () => T): Promise<T> {
   const { headers, key, env, store } = request;
-  const [match, noneMatch] = [headers['if-match'], headers['if-none-match']];
+  const match = headers['if-match'];
+  const noneMatch = headers['if-none-match'];
   if (match === undefined && noneMatch === undefined) return commit();
   if (noneMatch !== undefined && noneMatch !== '*') throw s3Error('NotImplemented');
   const check = (): void => {

@@ -37,7 +37,8 @@ export function pageOf<T extends Item>(
   { prefix, delimiter, after, most }: Selection,
   itemsOf: (key: string) => readonly T[],
 ): Page<T> {
-  const [items, prefixes]: [T[], string[]] = [[], []];
+  const items: T[] = [];
+  const prefixes: string[] = [];
   let last: Page<T>['next'];
   let at = partitionPoint(keys, (key) => compareKeys(key, prefix) < 0 || compareKeys(key, after) < 0);
   while (keys[at]?.startsWith(prefix) === true) {
@@ -115,10 +116,8 @@ const tokenOf = (key: string): string => `1${Buffer.from(key).toString('base64')
 export function listObjects(request: S3Request, bucket: Bucket): ApiResponse {
   const { query } = request;
   const isV2 = query.get('list-type') === '2';
-  const [token, start] = [
-    isV2 ? query.get('continuation-token') : undefined,
-    query.get(isV2 ? 'start-after' : 'marker'),
-  ];
+  const token = isV2 ? query.get('continuation-token') : undefined;
+  const start = query.get(isV2 ? 'start-after' : 'marker');
   const after = token ? Buffer.from(token.slice(1), 'base64').toString() : (start ?? '');
   if (token && token !== tokenOf(after))
     throw s3Error('InvalidArgument', 'The continuation token provided is incorrect');
@@ -140,7 +139,8 @@ export function listObjects(request: S3Request, bucket: Bucket): ApiResponse {
 }
 
 export function listVersions(request: S3Request, bucket: Bucket): ApiResponse {
-  const [after = '', marker = ''] = [request.query.get('key-marker'), request.query.get('version-id-marker')];
+  const after = request.query.get('key-marker') ?? '';
+  const marker = request.query.get('version-id-marker') ?? '';
   const { items, next, encode, respond } = list(request, 'Keys', after, bucket.keys, (key) => {
     const versions = bucket.versions.get(key)?.toReversed() ?? [];
     if (key !== after) return versions;
@@ -165,7 +165,8 @@ export function listVersions(request: S3Request, bucket: Bucket): ApiResponse {
 }
 
 export function listUploads(request: S3Request, bucket: Bucket): ApiResponse {
-  const [after = '', marker = ''] = [request.query.get('key-marker'), request.query.get('upload-id-marker')];
+  const after = request.query.get('key-marker') ?? '';
+  const marker = request.query.get('upload-id-marker') ?? '';
   const byKey = new Map<string, Upload[]>();
   for (const upload of bucket.uploads.values()) {
     if (upload.key === after && (marker === '' || upload.id <= marker)) continue;

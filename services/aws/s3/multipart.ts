@@ -39,8 +39,11 @@ export function createUpload(request: S3Request, bucket: Bucket): ApiResponse {
 }
 
 export function uploadPart(request: S3Request, bucket: Bucket): ApiResponse {
-  const [number, upload, content] = [partNumberOf(request), uploadOf(request, bucket), uploadedContent(request)];
-  const [expected, actual] = [upload.checksum?.algorithm, content.checksum?.algorithm ?? 'null'];
+  const number = partNumberOf(request);
+  const upload = uploadOf(request, bucket);
+  const content = uploadedContent(request);
+  const expected = upload.checksum?.algorithm;
+  const actual = content.checksum?.algorithm ?? 'null';
   if (upload.checksum?.type === 'COMPOSITE' && actual !== expected)
     throw s3Error(
       'InvalidRequest',
@@ -52,7 +55,9 @@ export function uploadPart(request: S3Request, bucket: Bucket): ApiResponse {
 }
 
 export function copyPart(request: S3Request, bucket: Bucket): ApiResponse {
-  const [number, upload, source] = [partNumberOf(request), uploadOf(request, bucket), sourceOf(request)];
+  const number = partNumberOf(request);
+  const upload = uploadOf(request, bucket);
+  const source = sourceOf(request);
   let { body } = source.data;
   const range = request.headers['x-amz-copy-source-range'];
   if (range !== undefined) {
@@ -61,7 +66,8 @@ export function copyPart(request: S3Request, bucket: Bucket): ApiResponse {
       throw s3Error('InvalidArgument', `Range specified is not valid for source object of size: ${body.length}`);
     body = body.subarray(first, last + 1);
   }
-  const [etag, checksum] = [etagOf(body), computedChecksum(upload.checksum?.algorithm, body)];
+  const etag = etagOf(body);
+  const checksum = computedChecksum(upload.checksum?.algorithm, body);
   const modified = request.env.now();
   upload.parts.set(number, { body, etag, checksum, modified });
   const fields = { LastModified: isoTime(modified), ETag: etag, ...checksumFields(checksum) };
@@ -145,10 +151,8 @@ export function abortUpload(request: S3Request, bucket: Bucket): ApiResponse {
 
 export function listParts(request: S3Request, bucket: Bucket): ApiResponse {
   const upload = uploadOf(request, bucket);
-  const [after, most] = [
-    integerIn(request, 'part-number-marker', 0),
-    Math.min(1_000, integerIn(request, 'max-parts', 1_000)),
-  ];
+  const after = integerIn(request, 'part-number-marker', 0);
+  const most = Math.min(1_000, integerIn(request, 'max-parts', 1_000));
   const later = [...upload.parts].filter(([number]) => number > after).sort(([a], [b]) => a - b);
   const page = later.slice(0, most);
   return xmlResponse('ListPartsResult', {

@@ -31,7 +31,8 @@ export function notify(request: S3Request, bucket: Bucket, eventName: string, { 
       ...(bucket.versioning && { versionId: id }),
       sequencer: serialOf(bucket.nextId()).toString(16).toUpperCase().padStart(18, '0'),
     };
-    const [identity, { name }] = [{ principalId: ACCOUNT }, bucket];
+    const identity = { principalId: ACCOUNT };
+    const { name } = bucket;
     const record = {
       eventVersion: '2.1',
       eventSource: 'aws:s3',

@@ -38,7 +38,8 @@ export function verifiedChecksum(headers: HeaderValues, body: Buffer): Checksum 
   const [algorithm, second] = ALGORITHMS.filter((name) => headers[`x-amz-checksum-${name}`] !== undefined);
   if (algorithm === undefined) return undefined;
   if (second !== undefined) throw s3Error('InvalidRequest', 'Expecting a single x-amz-checksum- header.');
-  const [given, value] = [headers[`x-amz-checksum-${algorithm}`], checksumOf(algorithm, body)];
+  const given = headers[`x-amz-checksum-${algorithm}`];
+  const value = checksumOf(algorithm, body);
   if (given === value) return { algorithm, type: 'FULL_OBJECT', value };
   throw given?.length === value.length
     ? s3Error('BadDigest', `The ${algorithm.toUpperCase()} you specified did not match the calculated checksum.`)

@@ -43,7 +43,8 @@ function rangeOf(header: string | undefined, size: number): Range | undefined {
 function partRange(request: S3Request, { body, upload }: ObjectData): Range | undefined {
   if (request.headers['range'] !== undefined)
     throw s3Error('InvalidRequest', 'Cannot specify both Range header and partNumber query parameter');
-  const [number, sizes] = [partNumberOf(request), upload?.sizes ?? [body.length]];
+  const number = partNumberOf(request);
+  const sizes = upload?.sizes ?? [body.length];
   if (number > sizes.length) throw s3Error('InvalidPartNumber');
   const start = sizes.slice(0, number - 1).reduce((sum, size) => sum + size, 0);
   return body.length === 0 ? undefined : [start, start + (sizes[number - 1] as number)];

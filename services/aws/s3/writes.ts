@@ -131,7 +131,8 @@ export function deleteObjects(request: S3Request, bucket: Bucket): ApiResponse {
   const objects = elementsAt(root, 'Object');
   if (objects.length === 0 || objects.length > MAX_DELETES || objects.some((one) => !textAt(one, 'Key')))
     throw s3Error('MalformedXML');
-  const [deleted, errors]: [XmlFields[], XmlFields[]] = [[], []];
+  const deleted: XmlFields[] = [];
+  const errors: XmlFields[] = [];
   for (const object of objects) {
     const [Key = '', VersionId, etag] = ['Key', 'VersionId', 'ETag'].map((name) => textAt(object, name));
     try {

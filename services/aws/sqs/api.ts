@@ -67,7 +67,8 @@ const headersOf = (request: ApiRequest): Record<string, string> => ({
 });
 
 function encodeError({ status, code, message }: AwsError, request: ApiRequest): ApiResponse {
-  const [Type, Code] = [status < 500 ? 'Sender' : 'Receiver', queryCodeOf(code)];
+  const Type = status < 500 ? 'Sender' : 'Receiver';
+  const Code = queryCodeOf(code);
   const body = isJson(request)
     ? JSON.stringify({ __type: `com.amazonaws.sqs#${code}`, message })
     : formatXml('ErrorResponse', { Error: { Type, Code, Message: message }, RequestId: request.id }, NAMESPACE);

@@ -47,7 +47,8 @@ export function sqsHandle(broker: Broker, machine: string, time: () => number): 
       return [...broker.queues.keys()].sort();
     },
     messages(name) {
-      const [queue, now] = [broker.queues.get(name), time()];
+      const queue = broker.queues.get(name);
+      const now = time();
       if (queue === undefined)
         throw new StateUnavailable(`${machine} has no queue ${name}${suggestion(name, broker.queues.keys())}`);
       reportRead(whyEmpty(), name);

@@ -36,10 +36,8 @@ function tokenIn(input: Input, name: string): string | undefined {
 
 const send: EntryAction = (queue, input, { env, broker, note, noteRare }) => {
   const content = contentFrom(input);
-  const [limit, delay] = [
-    queue.number('MaximumMessageSize'),
-    optionalInteger(input, 'DelaySeconds', 0, RANGES.DelaySeconds[1]),
-  ];
+  const limit = queue.number('MaximumMessageSize');
+  const delay = optionalInteger(input, 'DelaySeconds', 0, RANGES.DelaySeconds[1]);
   if (sizeOf(content) > limit)
     throw sqsError(
       'InvalidParameterValue',
@@ -117,7 +115,8 @@ const remove: EntryAction = (queue, input, { env, note }) => {
 };
 
 const changeVisibility: EntryAction = (queue, input, { env, note }) => {
-  const [now, timeout] = [env.now(), optionalInteger(input, 'VisibilityTimeout', 0, MAX_VISIBILITY)];
+  const now = env.now();
+  const timeout = optionalInteger(input, 'VisibilityTimeout', 0, MAX_VISIBILITY);
   if (timeout === undefined) throw missing('VisibilityTimeout');
   const { id, message, isOfDuplicate, isStale } = receiptIn(input, queue, now);
   const isLate = message !== undefined && message.visibleAt <= now;
@@ -275,9 +274,11 @@ const single =
 const batch =
   (act: EntryAction): Action =>
   (input, request) => {
-    const [queue, entries] = [queueOf(input, request), entriesIn(input)];
+    const queue = queueOf(input, request);
+    const entries = entriesIn(input);
     checkBatch(entries, act === send && request.env.host.behaviour > Behaviour.v0_3 ? entrySizeOf : bodySizeOf);
-    const [Successful, Failed]: [XmlFields[], XmlFields[]] = [[], []];
+    const Successful: XmlFields[] = [];
+    const Failed: XmlFields[] = [];
     const failsRest = queue.isFifo && request.env.host.behaviour <= Behaviour.v0_4;
     let hasFailed = false;
     for (const entry of entries) {

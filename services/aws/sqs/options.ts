@@ -96,7 +96,8 @@ function attributesFrom(name: string, given: SqsQueueOptions, where: string): Re
   const attributes = new Map<string, string>();
   for (const [option, attribute] of DURATIONS) {
     if (given[option] === undefined) continue;
-    const [seconds, [least, most]] = [parseDuration(given[option], `${where}.${option}`) / SECOND, RANGES[attribute]];
+    const seconds = parseDuration(given[option], `${where}.${option}`) / SECOND;
+    const [least, most] = RANGES[attribute];
     if (!Number.isInteger(seconds) || seconds < least || seconds > most)
       throw new ConfigError(`${where}.${option}`, given[option], `whole seconds from '${least}s' to '${most}s'`);
     attributes.set(attribute, String(seconds));

@@ -22,7 +22,8 @@ function settingsOf({ attributes, redrive }: Queue, { http }: SqsRequest): Recor
 
 function createQueue(input: Input, request: SqsRequest): XmlFields {
   const { broker, env } = request;
-  const [name, given] = [requiredText(input, 'QueueName'), textsIn(input, 'Attributes')];
+  const name = requiredText(input, 'QueueName');
+  const given = textsIn(input, 'Attributes');
   const existing = broker.queues.get(name);
   const isFifoWanted = given.has('FifoQueue') ? given.get('FifoQueue')?.toLowerCase() === 'true' : existing?.isFifo;
   if (!isQueueName(name) || isFifo(name) !== (isFifoWanted === true))
@@ -34,7 +35,8 @@ function createQueue(input: Input, request: SqsRequest): XmlFields {
   const queue = new Queue(name, env.now());
   broker.configure(queue, given);
   if (existing !== undefined) {
-    const [old, wanted] = [settingsOf(existing, request), settingsOf(queue, request)];
+    const old = settingsOf(existing, request);
+    const wanted = settingsOf(queue, request);
     const other = [...given.keys()].find((attribute) => old[attribute] !== wanted[attribute]);
     if (other !== undefined)
       throw sqsError(
@@ -55,7 +57,9 @@ function createQueue(input: Input, request: SqsRequest): XmlFields {
 }
 
 function getAttributes(input: Input, request: SqsRequest): XmlFields {
-  const [queue, names, now] = [queueOf(input, request), namesIn(input, 'AttributeNames'), request.env.now()];
+  const queue = queueOf(input, request);
+  const names = namesIn(input, 'AttributeNames');
+  const now = request.env.now();
   const count = (state: string) => (): number => queue.all(now).filter((one) => stateOf(one, now) === state).length;
   const derived = new Map<string, () => string | number>([
     ['QueueArn', () => arnOf(queue.name, request.http.region)],
@@ -81,7 +85,8 @@ function listQueues(
   request: SqsRequest,
   isWanted: (queue: Queue) => boolean,
 ): readonly [string[], string | undefined] {
-  const [most, after = ''] = [optionalInteger(input, 'MaxResults', 1, 1_000), optionalText(input, 'NextToken')];
+  const most = optionalInteger(input, 'MaxResults', 1, 1_000);
+  const after = optionalText(input, 'NextToken') ?? '';
   const names = [...request.broker.queues.values()]
     .flatMap((one) => (isWanted(one) && one.name > after ? one.name : []))
     .sort();
@@ -102,7 +107,8 @@ function queueAt(input: Input, parameter: string, { broker }: SqsRequest): Queue
 /** Moves the visible messages of a dead-letter queue at once. They arrive as new messages. */
 function startMove(input: Input, request: SqsRequest): XmlFields {
   const { broker, env, http } = request;
-  const [source, now] = [queueAt(input, 'SourceArn', request), env.now()];
+  const source = queueAt(input, 'SourceArn', request);
+  const now = env.now();
   const destination = input['DestinationArn'] ? queueAt(input, 'DestinationArn', request) : undefined;
   if (![...broker.queues.values()].some((queue) => broker.deadLettersOf(queue) === source))
     throw invalid('SourceArn', input['SourceArn'], 'Source queue must be configured as a Dead Letter Queue');

@@ -103,7 +103,9 @@ export class Connection {
 
   /** Returns false if the connection must be closed. */
   private async handle(reader: Reader): Promise<boolean> {
-    const [key, version, correlationId] = [reader.int(2), reader.int(2), reader.int(4)];
+    const key = reader.int(2);
+    const version = reader.int(2);
+    const correlationId = reader.int(4);
     const name = API_NAMES.get(key);
     const api: Api | undefined = name && APIS[name];
     if (name === undefined || api === undefined || version < api.min || version > api.max) {

@@ -80,7 +80,8 @@ export class Partition {
   update(topic: TopicState): void {
     const state = topic.partitions[this.index] as PartitionState;
     if (state.version !== this.state.version) this.proposal = undefined;
-    [this.topic, this.state] = [topic, state];
+    this.topic = topic;
+    this.state = state;
     if (state.leader !== this.owner.id) this.leaderEpoch = undefined;
     else if (this.leaderEpoch !== state.epoch) this.lead();
     this.review();

@@ -17,7 +17,8 @@ export function recoverLog(disk: Disk, file: string): { readonly batches: Batch[
   const batches: Batch[] = [];
   let highWatermark = 0;
   for (const [previousEpoch, checkpoint, text] of disk.log<Entry>(file)) {
-    const [batch, last] = [batchFromText(text), batches.at(-1)];
+    const batch = batchFromText(text);
+    const last = batches.at(-1);
     if (batch.offset !== (last?.end ?? 0) || previousEpoch !== (last?.epoch ?? -1)) break;
     batches.push(batch);
     highWatermark = checkpoint;

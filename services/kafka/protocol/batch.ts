@@ -125,7 +125,9 @@ function readRecord(reader: Reader, batch: Batch): LogRecord {
   };
   reader.int(1);
   const created = batch.firstTimestamp + reader.varint();
-  const [offset, key, value] = [batch.offset + reader.varint(), field(), field()];
+  const offset = batch.offset + reader.varint();
+  const key = field();
+  const value = field();
   const headers: [string, Buffer | null][] = [];
   for (let count = reader.varint(); count > 0; count--)
     headers.push([reader.bytes(reader.varint()).toString(), field()]);

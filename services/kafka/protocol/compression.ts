@@ -42,7 +42,8 @@ function snappyBlock(reader: Reader, output: Output): void {
   const end = output.length + reader.unsignedVarint();
   while (reader.remaining > 0) {
     const tag = littleEndian(reader, 1);
-    const [kind, size] = [tag & 3, tag >> 2];
+    const kind = tag & 3;
+    const size = tag >> 2;
     if (kind === 0) output.literal(reader.bytes(1 + (size < 60 ? size : littleEndian(reader, size - 59))));
     else if (kind === 1) output.copy((size >> 3) * 256 + littleEndian(reader, 1), 4 + (size & 7));
     else output.copy(littleEndian(reader, kind === 2 ? 2 : 4), 1 + size);
@@ -73,7 +74,8 @@ function lz4Block(reader: Reader, output: Output): void {
 }
 
 function lz4(body: Buffer): Buffer {
-  const [reader, output] = [new Reader(body), new Output()];
+  const reader = new Reader(body);
+  const output = new Output();
   if (littleEndian(reader, 4) !== LZ4.magic) throw malformed();
   const flags = littleEndian(reader, 1);
   reader.bytes(flags & LZ4.contentSize ? 10 : 2);

@@ -58,7 +58,8 @@ function commandsOf(text: string): Command[] {
   const pattern = new RegExp(PSQL, 'gim');
   for (let match; (match = pattern.exec(text)) !== null;) {
     const [all, copy, data = '', ...names] = match;
-    const [start, database] = [match.index, names.find((name) => name !== undefined)];
+    const start = match.index;
+    const database = names.find((name) => name !== undefined);
     if (endsInQuote(text.slice(from, start))) {
       pattern.lastIndex = start + 1;
       continue;

@@ -20,7 +20,10 @@ function interval(value: Buffer): string {
 
 /** The digits have the base 10,000, and `weight` is the exponent of the first. */
 function numeric(value: Buffer): string {
-  const [count, weight, sign, scale] = [value.readUInt16BE(), value.readInt16BE(2), value[4], value.readUInt16BE(6)];
+  const count = value.readUInt16BE();
+  const weight = value.readInt16BE(2);
+  const sign = value[4];
+  const scale = value.readUInt16BE(6);
   if (sign !== 0 && sign !== 0x40) return sign === 0xc0 ? 'NaN' : sign === 0xd0 ? 'Infinity' : '-Infinity';
   const digit = (i: number): string => String(i >= 0 && i < count ? value.readUInt16BE(8 + 2 * i) : 0).padStart(4, '0');
   const digits = (from: number, length: number): string => Array.from({ length }, (_, i) => digit(from + i)).join('');

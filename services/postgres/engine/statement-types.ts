@@ -21,9 +21,13 @@ export class TypeTracker {
 
   /** @throws ProtocolError */
   fromClient(one: Buffer): void {
-    const [type, cursor, targets] = [typeOf(one), new Cursor(one), this.#targets];
+    const type = typeOf(one);
+    const cursor = new Cursor(one);
+    const targets = this.#targets;
     if (type === 'P') {
-      const [name] = [cursor.string(), cursor.string()];
+      const name = cursor.string();
+      // Skips the text of the statement.
+      cursor.string();
       // The count is ignored, so that it is left to the server to reject a wrong one.
       const oids = cursor.bytes().subarray(2);
       const parameters = Array.from({ length: oids.length >> 2 }, (_, i) => oids.readInt32BE(4 * i));
@@ -35,7 +39,8 @@ export class TypeTracker {
   }
 
   fromServer(one: Buffer): void {
-    const [type, awaited] = [typeOf(one), this.#awaited];
+    const type = typeOf(one);
+    const awaited = this.#awaited;
     const [next = 'ready'] = awaited;
     // The server ignores a Sync during COPY.
     if (type === 'Z' || type === 'G') awaited.splice(0, awaited.indexOf('ready') + 1);

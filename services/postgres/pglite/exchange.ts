@@ -73,7 +73,8 @@ export class Exchange {
   /** Makes a statement name mean what it means to this connection. Returns false if that fails. */
   async #load(name: string): Promise<boolean> {
     const { statements } = this.#backend;
-    const [own, loaded] = [this.#connection.statements.get(name), statements.get(name)];
+    const own = this.#connection.statements.get(name);
+    const loaded = statements.get(name);
     if (own === undefined ? loaded === undefined : loaded?.equals(own)) return true;
     statements.delete(name);
     const output = await this.#backend.run(Buffer.concat([message('C', `S${name}`), ...(own ? [own] : [])]));
@@ -91,7 +92,8 @@ export class Exchange {
   }
 
   async #bind(one: Buffer, cursor: Cursor): Promise<void> {
-    const [portal, name] = [cursor.string(), cursor.string()];
+    const portal = cursor.string();
+    const name = cursor.string();
     const sql = sqlOf(this.#connection.statements.get(name));
     this.#connection.portals.set(portal, sql);
     if (/set_config/i.test(sql)) {
@@ -194,7 +196,10 @@ export class Exchange {
       connection.portals.clear();
       if (connection.deferred.length > 0) await this.#sharing.applyDeferred(connection);
     }
-    [connection.status, connection.progress, connection.isSkipping, this.#hasFailed] = [status, 'none', false, false];
+    connection.status = status;
+    connection.progress = 'none';
+    connection.isSkipping = false;
+    this.#hasFailed = false;
     for (const one of notifications) this.#sharing.notify(connection, one);
     if (status === 'I') this.output.push(...connection.notifications.splice(0));
   }

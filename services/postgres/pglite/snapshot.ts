@@ -65,7 +65,8 @@ function saveFiles({ FS }: Emscripten): () => void {
     if (FS.isDir(node.mode)) for (const child of Object.values(node.contents ?? {})) nodes.set(child, copyOf(child));
   copyOnWrite([...nodes.keys()].filter(({ mode }) => FS.isFile(mode)));
   const streams = FS.streams.map((stream) => stream && ([stream, { ...stream.shared }] as const));
-  const [names, nextInode] = [FS.nameTable.slice(), FS.nextInode];
+  const names = FS.nameTable.slice();
+  const nextInode = FS.nextInode;
   return () => {
     for (const [node, saved] of nodes) Object.assign(node, copyOf(saved));
     FS.streams = streams.map((saved, fd) => {

@@ -65,7 +65,8 @@ export class Pipeline {
       const batch = state.copying === undefined ? this.#add(one, state) : this.#addToCopy(one, state.copying);
       if (batch !== undefined) return batch;
     }
-    [this.#queue, this.#head] = [[], 0];
+    this.#queue = [];
+    this.#head = 0;
     return undefined;
   }
 
@@ -143,7 +144,8 @@ export class Pipeline {
   #finish(kind: Batch['kind'], awaited: Awaited, flushes = true): Batch {
     const input = Buffer.concat(awaited === 'ready' ? this.#pending : [...this.#pending, FLUSH]);
     const batch = { input, awaited, query: this.#query, kind, flushes };
-    [this.#pending, this.#query] = [[], undefined];
+    this.#pending = [];
+    this.#query = undefined;
     return batch;
   }
 }

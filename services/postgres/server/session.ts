@@ -313,7 +313,9 @@ export class Session {
     else if (type === 'N') running.flushes = true;
     else if (type === 'E') shown = this.#failed(one, running);
     else if (type === 'Z') {
-      [this.#status, this.#isSynced, this.#isSkipping] = [one.toString('latin1', 5), true, false];
+      this.#status = one.toString('latin1', 5);
+      this.#isSynced = true;
+      this.#isSkipping = false;
       if (this.#status === 'I') {
         this.#times.began = undefined;
         this.#settings.endTransaction();
@@ -341,7 +343,9 @@ export class Session {
     const shown = clientError(one, running.query?.rewritten, running.cause);
     if (running.cause !== undefined && running.cause['C'] !== '57014')
       this.#server.checkHandlers(this, fieldsOf(shown));
-    [running.cause, running.flushes, this.#isSkipping] = [undefined, true, true];
+    running.cause = undefined;
+    running.flushes = true;
+    this.#isSkipping = true;
     return shown;
   }
 

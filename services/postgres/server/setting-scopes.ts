@@ -50,6 +50,8 @@ export class SettingScopes {
   }
 
   endTransaction(): void {
-    [this.#committed, this.#savepoints, this.#isBetween] = [this.#current, [], true];
+    this.#committed = this.#current;
+    this.#savepoints = [];
+    this.#isBetween = true;
   }
 }

@@ -26,7 +26,8 @@ export class SpaceFilter {
 
   /** Returns the error that replaces the completion of a statement such as VACUUM FULL. */
   failureOf(one: Buffer, sql: string, host: ServiceHost): Buffer | undefined {
-    const [type, existed] = [typeOf(one), this.#existed];
+    const type = typeOf(one);
+    const existed = this.#existed;
     this.#existed = type === 'N' && fieldsOf(one)['C'] === '42P07';
     if (type !== 'C' || existed) return undefined;
     const [tag] = /^(VACUUM|REINDEX|CLUSTER|CREATE (INDEX|DATABASE))/.exec(one.toString('latin1', 5)) ?? [];

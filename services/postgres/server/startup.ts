@@ -90,7 +90,8 @@ export class Connection {
       return this.#close();
     }
     this.#listener.noteStartUp(this.#socket);
-    const [major, minor] = [code >>> 16, code & 0xffff];
+    const major = code >>> 16;
+    const minor = code & 0xffff;
     if (major !== 3)
       return this.#close(
         fatalMessage('0A000', `unsupported frontend protocol ${major}.${minor}: server supports 3.0 to 3.0`),

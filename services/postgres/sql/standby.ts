@@ -72,7 +72,8 @@ function replacementOf({ words }: Statement): string | undefined {
 
 /** Replaces the statements whose result differs between a read-only session and a standby. */
 export function standbySql(sql: string): string {
-  let [result, from] = ['', 0];
+  let result = '';
+  let from = 0;
   for (const statement of statementsOf(sql)) {
     const replacement = replacementOf(statement);
     if (replacement === undefined) continue;

@@ -13,13 +13,17 @@ export interface Statement {
 /** Semicolons in parentheses (CREATE RULE) and in BEGIN ATOMIC do not end a statement. Empty statements are left out. */
 export function statementsOf(sql: string): Statement[] {
   const statements: Statement[] = [];
-  let [tokens, words]: [Token[], string[]] = [[], []];
-  let [parentheses, blocks] = [0, 0];
+  let tokens: Token[] = [];
+  let words: string[] = [];
+  let parentheses = 0;
+  let blocks = 0;
   const finish = (): void => {
-    const [first, last] = [tokens[0], tokens.at(-1)];
+    const first = tokens[0];
+    const last = tokens.at(-1);
     if (first !== undefined && last !== undefined)
       statements.push({ start: first.start, end: last.end, tokens, words });
-    [tokens, words] = [[], []];
+    tokens = [];
+    words = [];
   };
   for (const token of tokenize(sql)) {
     const text = sql.slice(token.start, token.end);

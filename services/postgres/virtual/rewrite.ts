@@ -85,12 +85,19 @@ function codeStrings({ sql, tokens, words }: Source, isBody: boolean): Set<numbe
   const found = new Set<number>();
   const hasDynamicSql = isBody && words.includes('execute');
   let bodies: number[] = [];
-  let [isRoutine, isSql, isDynamic] = [false, true, false];
+  let isRoutine = false;
+  let isSql = true;
+  let isDynamic = false;
   for (let i = 0; i <= tokens.length; i++) {
-    const [token, word, before] = [tokens[i], words[i], words[i - 1]];
+    const token = tokens[i];
+    const word = words[i];
+    const before = words[i - 1];
     if (token === undefined || word === ';') {
       if (isSql) for (const body of bodies) found.add(body);
-      [bodies, isRoutine, isSql, isDynamic] = [[], false, true, false];
+      bodies = [];
+      isRoutine = false;
+      isSql = true;
+      isDynamic = false;
     } else if (word === 'function' || word === 'procedure') {
       isRoutine ||= before === 'create' || before === 'replace';
       isDynamic = false;

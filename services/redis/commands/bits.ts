@@ -26,7 +26,8 @@ const bitAt = (bitmap: Bitmap, offset: number): number =>
   (byteAt(bitmap, Math.floor(offset / 8)) >> (7 - (offset % 8))) & 1;
 
 function putBit(bytes: Bytes, offset: number, bit: number): void {
-  const [index, mask] = [Math.floor(offset / 8), 128 >> (offset % 8)];
+  const index = Math.floor(offset / 8);
+  const mask = 128 >> (offset % 8);
   bytes.buffer[index] = (byteAt(bytes, index) & ~mask) | (bit * mask);
 }
 
@@ -44,9 +45,11 @@ function getbit(call: Call, [key, text]: Args): Reply {
 }
 
 function setbit(call: Call, [key, text, value]: Args): Reply {
-  const [offset, bit] = [offsetOf(call, text), integerIn(value, 0, 1, 'ERR bit is not an integer or out of range')];
+  const offset = offsetOf(call, text);
+  const bit = integerIn(value, 0, 1, 'ERR bit is not an integer or out of range');
   const bytes = call.bytes(key);
-  const [{ length }, before] = [bytes, bitAt(bytes, offset)];
+  const { length } = bytes;
+  const before = bitAt(bytes, offset);
   bytes.grow(Math.floor(offset / 8) + 1);
   putBit(bytes, offset, bit);
   if (before !== bit || bytes.length > length) call.changed(key, 'setbit');
@@ -103,7 +106,8 @@ function bitop(call: Call, [name, target, ...keys]: Args): Reply {
   if (operation === 'and' || operation === 'not') buffer.fill(255);
   for (const source of sources)
     for (let index = 0; index < length; index++) {
-      const [a, b] = [buffer[index] as number, byteAt(source, index)];
+      const a = buffer[index] as number;
+      const b = byteAt(source, index);
       buffer[index] = operation === 'and' ? a & b : operation === 'or' ? a | b : a ^ b;
     }
   if (length === 0) call.delete(target);
@@ -130,7 +134,8 @@ function fieldsOf(call: Call, options: Options): Field[] {
     }
     const operation = options.acceptAny(['get'], 2) ?? options.acceptAny(['set', 'incrby'], 3) ?? failSyntax();
     const type = options.next();
-    const [isSigned, width] = [type[0] === 'i', Number(type.slice(1))];
+    const isSigned = type[0] === 'i';
+    const width = Number(type.slice(1));
     if (!/^[iu][1-9]\d?$/.test(type) || width > (isSigned ? 64 : 63))
       fail('ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.');
     const offset = offsetOf(call, options.next(), width);

@@ -30,7 +30,8 @@ const METRES = { m: 1, km: 1_000, ft: 0.3048, mi: 1_609.34 };
 
 function encode([longitude, latitude]: Point, maxLatitude = MAX_LATITUDE): number {
   const cell = (value: number, max: number): number => Math.floor(((value + max) / (2 * max)) * CELLS);
-  const [x, y] = [cell(longitude, 180), cell(latitude, maxLatitude)];
+  const x = cell(longitude, 180);
+  const y = cell(latitude, maxLatitude);
   let hash = 0;
   for (let bit = 26; bit >= 0; bit--) hash = hash * 4 + ((x >> bit) & 1) * 2 + ((y >> bit) & 1);
   return hash;
@@ -54,12 +55,14 @@ function standardHash(point: Point): string {
 
 function distance([lon1, lat1]: Point, [lon2, lat2]: Point): number {
   const radians = (degrees: number): number => degrees * (Math.PI / 180);
-  const [u, v] = [Math.sin((radians(lat2) - radians(lat1)) / 2), Math.sin((radians(lon2) - radians(lon1)) / 2)];
+  const u = Math.sin((radians(lat2) - radians(lat1)) / 2);
+  const v = Math.sin((radians(lon2) - radians(lon1)) / 2);
   return 2 * EARTH_RADIUS * Math.asin(Math.sqrt(u * u + Math.cos(radians(lat1)) * Math.cos(radians(lat2)) * v * v));
 }
 
 function pointOf(options: Options): Point {
-  const [longitude, latitude] = [double(options.next()), double(options.next())];
+  const longitude = double(options.next());
+  const latitude = double(options.next());
   if (Math.abs(longitude) > 180 || Math.abs(latitude) > MAX_LATITUDE)
     fail(`ERR invalid longitude,latitude pair ${longitude.toFixed(6)},${latitude.toFixed(6)}`);
   return [longitude, latitude];

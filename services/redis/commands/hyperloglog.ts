@@ -79,7 +79,8 @@ class Sketch {
   private dense(): Uint8Array {
     const bytes = new Uint8Array(DENSE_LENGTH - HEADER);
     this.registers.forEach((rank, index) => {
-      const [at, shifted] = [(index * 6) >> 3, rank << ((index * 6) & 7)];
+      const at = (index * 6) >> 3;
+      const shifted = rank << ((index * 6) & 7);
       bytes[at] = (bytes[at] as number) | shifted;
       if (shifted > 255) bytes[at + 1] = shifted >> 8;
     });

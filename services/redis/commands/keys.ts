@@ -121,7 +121,8 @@ function move(call: Call, [key, index]: Args): Reply {
 function copy(call: Call, args: Args): Reply {
   const [source, key] = args;
   const options = new Options(args, 2);
-  let [db, overwrites] = [call.db, false];
+  let db = call.db;
+  let overwrites = false;
   while (options.remaining > 0) {
     if (options.accept('replace')) overwrites = true;
     else db = options.accept('db', 1) ? databaseOf(call, options.next()) : failSyntax();

@@ -41,7 +41,8 @@ function lcs(call: Call, args: Args): Reply {
     const value = call.value(key) ?? '';
     return isString(value) ? value.slice() : fail('ERR The specified keys must contain string values');
   };
-  const [first, second] = [read(args[0]), read(args[1])];
+  const first = read(args[0]);
+  const second = read(args[1]);
   const options = new Options(args, 2);
   const flags = new Set<string>();
   let minLength = 0;

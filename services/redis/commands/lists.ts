@@ -70,7 +70,8 @@ function multiPop(call: Call, args: readonly string[], seconds?: string): Reply 
 }
 
 function move(call: Call, [source, target]: Args, fromText: string, toText: string, seconds?: string): Reply {
-  const [from, to] = [keyword(fromText, ENDS), keyword(toText, ENDS)];
+  const from = keyword(fromText, ENDS);
+  const to = keyword(toText, ENDS);
   const timeout = seconds === undefined ? undefined : timeoutOf(call, seconds, 'seconds');
   const reply = popFirst(call, List, [source], timeout, (own, _, list) => {
     const destination = own.obtain(target, List);
@@ -95,7 +96,8 @@ function lindex(call: Call, [key, index]: Args): Reply {
 }
 
 function lrange(call: Call, [key, first, last]: Args): Reply {
-  const [start, stop] = [integer(first), integer(last)];
+  const start = integer(first);
+  const stop = integer(last);
   const list = call.get(key, List);
   return list?.slice(...sliceBounds(start, stop, list.size)) ?? [];
 }
@@ -112,7 +114,8 @@ function indexesOf(list: List, item: string, fromRight: boolean, count: number, 
 
 function lpos(call: Call, args: Args): Reply {
   const options = new Options(args, 2);
-  let [rank, span] = [1, 0];
+  let rank = 1;
+  let span = 0;
   let count: number | undefined;
   while (options.remaining > 0) {
     if (options.accept('rank', 1)) rank = integerIn(options.next(), -MAX_LONG, MAX_LONG);
@@ -163,7 +166,8 @@ function lrem(call: Call, [key, text, item]: Args): Reply {
 }
 
 function ltrim(call: Call, [key, first, last]: Args): Reply {
-  const [start, stop] = [integer(first), integer(last)];
+  const start = integer(first);
+  const stop = integer(last);
   const list = call.get(key, List);
   if (list === undefined) return OK;
   const [from, to] = sliceBounds(start, stop, list.size);

@@ -27,7 +27,8 @@ const cursorOf = (text: string): number =>
   /^([+-]?\d{1,20})?$/.test(text) && Number(text) <= 2 ** 64 ? Math.abs(Number(text)) : fail('ERR invalid cursor');
 
 function scanOptions(options: Options, hasType: boolean) {
-  let [count, pattern] = [10, '*'];
+  let count = 10;
+  let pattern = '*';
   let type: string | undefined;
   while (options.remaining > 0) {
     if (options.accept('count', 1)) count = integer(options.next());

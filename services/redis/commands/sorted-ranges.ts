@@ -52,10 +52,14 @@ function boundOf(by: By, text: string, isMax: boolean): (item: Scored) => boolea
 function locate(call: Call, key: string, by: By, min: string, max: string): readonly [SortedSet, number, number] {
   const read = (): SortedSet => call.get(key, SortedSet) ?? new SortedSet();
   if (by === 'rank') {
-    const [start, stop, sorted] = [integer(min), integer(max), read()];
+    const start = integer(min);
+    const stop = integer(max);
+    const sorted = read();
     return [sorted, ...sliceBounds(start, stop, sorted.size)];
   }
-  const [isBelow, isNotAbove, sorted] = [boundOf(by, min, false), boundOf(by, max, true), read()];
+  const isBelow = boundOf(by, min, false);
+  const isNotAbove = boundOf(by, max, true);
+  const sorted = read();
   const from = sorted.order.rank(isBelow);
   return [sorted, from, Math.max(from, sorted.order.rank(isNotAbove))];
 }
@@ -85,9 +89,13 @@ function removeRange(call: Call, [key, min, max]: Args, by: By): Reply {
 
 function range(call: Call, args: readonly string[], given: { by?: By; isReversed?: boolean; target?: string }): Reply {
   const options = new Options(args);
-  const [key, first, second] = [options.next(), options.next(), options.next()];
+  const key = options.next();
+  const first = options.next();
+  const second = options.next();
   let { by, isReversed } = given;
-  let [hasScores, offset, limit] = [false, 0, -1];
+  let hasScores = false;
+  let offset = 0;
+  let limit = -1;
   while (options.remaining > 0) {
     if (given.target === undefined && options.accept('withscores')) hasScores = true;
     else if (options.accept('limit', 2)) [offset, limit] = [integer(options.next()), integer(options.next())];

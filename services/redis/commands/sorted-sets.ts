@@ -55,7 +55,8 @@ function zadd(call: Call, args: Args, implied: readonly string[]): Reply {
 /** `flags` are the options of ZADD, in lower case. */
 export function addScored(call: Call, key: string, items: readonly Scored[], flags: ReadonlySet<string>): Reply {
   const sorted = flags.has('xx') ? (call.get(key, SortedSet) ?? new SortedSet()) : call.obtain(key, SortedSet);
-  let [added, updated] = [0, 0];
+  let added = 0;
+  let updated = 0;
   let last: Reply = null;
   for (const { member, score: given } of items) {
     const before = sorted.get(member);
@@ -128,7 +129,9 @@ const AGGREGATES = {
 
 function combine(call: Call, args: Args): Reply {
   const { name } = call.command;
-  const [isStore, isCount, isDifference] = [name.endsWith('store'), name === 'zintercard', name.startsWith('zdiff')];
+  const isStore = name.endsWith('store');
+  const isCount = name === 'zintercard';
+  const isDifference = name.startsWith('zdiff');
   const options = new Options(args, isStore ? 1 : 0);
   const count = integer(options.next());
   if (count < 1) fail(`ERR at least 1 input key is needed for '${name}' command`);
@@ -138,7 +141,9 @@ function combine(call: Call, args: Args): Reply {
     return members instanceof SortedSet || members instanceof MemberSet ? { members, weight: 1 } : failWrongType();
   });
   const isWeighted = !isDifference && !isCount;
-  let [aggregate, hasScores, limit] = [AGGREGATES.sum, false, 0];
+  let aggregate = AGGREGATES.sum;
+  let hasScores = false;
+  let limit = 0;
   while (options.remaining > 0) {
     if (isWeighted && options.accept('weights', count))
       for (const source of sources) source.weight = double(options.next(), 'ERR weight value is not a float');
@@ -165,7 +170,8 @@ function union(sources: readonly Source[], aggregate: typeof AGGREGATES.sum): Ma
   const result = new Map<string, number>();
   for (const source of sources)
     for (const member of source.members.keys()) {
-      const [before, score] = [result.get(member), orZero(weightedScore(source, member))];
+      const before = result.get(member);
+      const score = orZero(weightedScore(source, member));
       result.set(member, before === undefined ? score : aggregate(before, score));
     }
   return result;

@@ -150,8 +150,11 @@ function xpending(call: Call, args: Args): Reply {
   if (args.length < 5 || args.length > 8) failSyntax();
   const options = new Options(args, 2);
   const minIdle = options.accept('idle') ? integer(options.next()) : 0;
-  const [first, last, count] = [options.next(), options.next(), Math.max(0, integer(options.next()))];
-  const [min, max] = [boundOf(first, 'start'), boundOf(last, 'end')];
+  const first = options.next();
+  const last = options.next();
+  const count = Math.max(0, integer(options.next()));
+  const min = boundOf(first, 'start');
+  const max = boundOf(last, 'end');
   const [, group] = groupIn(call, key, name);
   const pending = options.remaining > 0 ? group.consumers.get(options.next())?.pending : group.pending;
   const idleOf = ({ deliveredAt }: Pending): number => Math.max(0, call.now - deliveredAt);
@@ -162,7 +165,8 @@ function xpending(call: Call, args: Args): Reply {
 }
 
 function pendingSummary({ pending, consumers }: Group): Reply {
-  const [first, last] = [pending.at(0), pending.at(pending.size - 1)];
+  const first = pending.at(0);
+  const last = pending.at(pending.size - 1);
   if (first === undefined || last === undefined) return [0, null, null, NIL_ARRAY];
   const counts = byName(consumers).flatMap(([name, { pending: own }]) =>
     own.size > 0 ? [[name, String(own.size)]] : [],
@@ -181,7 +185,8 @@ interface Claim {
 /** Returns the reply for a claimed entry. A pending entry that the stream no longer has is dropped. */
 function claimOne(call: Call, [key, name, consumerName]: Args, claim: Claim, id: StreamId): Reply | undefined {
   const [stream, group] = groupIn(call, key, name);
-  const [entry, before] = [stream.entries.get(id), group.pending.get(id)];
+  const entry = stream.entries.get(id);
+  const before = group.pending.get(id);
   if (entry === undefined) {
     if (group.acknowledge(id)) {
       call.countChange();

@@ -41,7 +41,8 @@ function announce(call: Call, key: string): void {
 
 function positionOptions(call: Call, args: Args, mayCreate: boolean) {
   const options = new Options(args, 3);
-  let [createsStream, entriesRead] = [false, -1];
+  let createsStream = false;
+  let entriesRead = -1;
   while (options.remaining > 0) {
     if (mayCreate && options.accept('mkstream')) createsStream = true;
     else entriesRead = options.accept('entriesread', 1) ? integer(options.next()) : failSubcommand(call);

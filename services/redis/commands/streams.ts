@@ -19,7 +19,8 @@ export const STREAM_COMMANDS: CommandTable = {
 export function idOrUndefined(text: string, missingSequence = 0n): StreamId | undefined {
   const [, time, sequence] = /^\+?(\d{1,100})(?:-\+?(\d{1,100}))?$/.exec(text) ?? [];
   if (time === undefined) return undefined;
-  const [high, low] = [BigInt(time), sequence === undefined ? missingSequence : BigInt(sequence)];
+  const high = BigInt(time);
+  const low = sequence === undefined ? missingSequence : BigInt(sequence);
   return high > MAX_SEQUENCE || low > MAX_SEQUENCE ? undefined : (high << 64n) | low;
 }
 
@@ -153,7 +154,8 @@ function xdel(call: Call, [key, ...ids]: Args): Reply {
 }
 
 function range(call: Call, args: Args, isReversed: boolean): Reply {
-  const [min, max] = [boundOf(args[isReversed ? 2 : 1], 'start'), boundOf(args[isReversed ? 1 : 2], 'end')];
+  const min = boundOf(args[isReversed ? 2 : 1], 'start');
+  const max = boundOf(args[isReversed ? 1 : 2], 'end');
   const options = new Options(args, 3);
   let count = Infinity;
   while (options.remaining > 0) count = options.accept('count', 1) ? integer(options.next()) : failSyntax();

@@ -161,7 +161,8 @@ export const stringBounds = (start: number, stop: number, length: number): reado
   sliceBounds(start, Math.max(stop, -length), length);
 
 function getrange(call: Call, [key, first, last]: Args): Reply {
-  const [start, stop] = [integer(first), integer(last)];
+  const start = integer(first);
+  const stop = integer(last);
   const value = call.stored(key) ?? '';
   return start < 0 && stop < start ? '' : value.slice(...stringBounds(start, stop, value.length));
 }

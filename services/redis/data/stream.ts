@@ -32,7 +32,8 @@ class IdTree<T extends { readonly id: StreamId }> extends RankTree<T> {
 
   /** Both bounds are inclusive. */
   range(min: StreamId, max: StreamId, count = Infinity, isReversed = false): T[] {
-    const [start, end] = [this.rankOf(min), this.rankOf(max + 1n)];
+    const start = this.rankOf(min);
+    const end = this.rankOf(max + 1n);
     if (isReversed) return this.slice(Math.max(start, end - count), end).reverse();
     return this.slice(start, Math.min(end, start + count));
   }

@@ -7,7 +7,8 @@ import { Tag } from './prelude.ts';
 
 /** The types of the package's encoding. */
 const TYPE = { null: 0, integer: 1, bulk: 2, array: 3, status: 4, error: 5, boolean: 7, double: 8, map: 9, set: 10 };
-const [BIG_NUMBER, VERBATIM] = [11, 12];
+const BIG_NUMBER = 11;
+const VERBATIM = 12;
 
 const int32 = (n: number): string => String.fromCharCode(n & 255, (n >> 8) & 255, (n >> 16) & 255, n >>> 24);
 const header = (type: number, length: number): string => String.fromCharCode(type) + int32(length);

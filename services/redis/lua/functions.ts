@@ -108,7 +108,8 @@ export class Libraries {
   }
 
   private list(args: readonly string[]): Reply {
-    let [hasCode, pattern] = [false, '*'];
+    let hasCode = false;
+    let pattern = '*';
     for (let i = 0; i < args.length; i++) {
       const option = args[i] as string;
       if (!hasCode && /^withcode$/i.test(option)) hasCode = true;

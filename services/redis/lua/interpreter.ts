@@ -31,11 +31,20 @@ const PAGE = 65_536;
 const SLOT = { hook: 6, call: 10, pcall: 11 } as const;
 
 /** The layout of `lua_State`, `TValue` and `TString`. */
-const [TOP, BASE, VALUE_SIZE, TYPE, LENGTH, TEXT] = [8, 12, 16, 8, 12, 16];
-const [LUA_NUMBER, LUA_STRING] = [3, 4];
+const TOP = 8;
+const BASE = 12;
+const VALUE_SIZE = 16;
+const TYPE = 8;
+const LENGTH = 12;
+const TEXT = 16;
+const LUA_NUMBER = 3;
+const LUA_STRING = 4;
 
 /** The types of the package's encoding that a flat list has. Each value starts with its type and a 32-bit length. */
-const [NULL, INTEGER, ARRAY, HEADER] = [0, 1, 3, 5];
+const NULL = 0;
+const INTEGER = 1;
+const ARRAY = 3;
+const HEADER = 5;
 
 const LONG_JUMP = Symbol('longjmp');
 
@@ -132,7 +141,8 @@ export class Interpreter {
     if (bytes[list] !== ARRAY) throw new Error(`Lua has failed: ${this.text(list + HEADER, this.int(list + 1))}`);
     const tokens: Token[] = [];
     for (let left = this.int(list + 1), at = list + HEADER; left > 0; left--) {
-      const [type, length] = [bytes[at], this.int(at + 1)];
+      const type = bytes[at];
+      const length = this.int(at + 1);
       at += HEADER;
       if (type === INTEGER) {
         const value = this.int(at) + bytes.readInt32LE(at + 4) * 2 ** 32;
@@ -148,7 +158,8 @@ export class Interpreter {
     this.spend(INSTRUCTIONS_PER_COMMAND);
     const args: Argument[] = [];
     for (let at = this.int(state + BASE), top = this.int(state + TOP); at < top; at += VALUE_SIZE) {
-      const [type, string] = [this.int(at + TYPE), this.int(at)];
+      const type = this.int(at + TYPE);
+      const string = this.int(at);
       if (type === LUA_STRING) args.push(this.text(string + TEXT, this.int(string + LENGTH)));
       else args.push(type === LUA_NUMBER ? this.bytes.readDoubleLE(at) : undefined);
     }

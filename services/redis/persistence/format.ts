@@ -53,7 +53,8 @@ function replay(server: RedisServer, text: string): number {
   const client = server.createClient('replay');
   const parser = new RequestParser();
   const queue: (readonly [Command, string[]])[] = [];
-  let [length, isInTransaction] = [0, false];
+  let length = 0;
+  let isInTransaction = false;
   parser.add(text);
   while (text[parser.consumed] === '*') {
     const words = catchError(() => parser.next());

@@ -141,7 +141,9 @@ export class Persistence {
   }
 
   private markSaved(changes: number): void {
-    [this.saved, this.savedAt, this.failedAt] = [changes, this.server.now, undefined];
+    this.saved = changes;
+    this.savedAt = this.server.now;
+    this.failedAt = undefined;
   }
 
   /** Sets a timer for the next time at which a save point can apply, if there are changes. */

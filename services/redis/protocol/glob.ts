@@ -2,7 +2,10 @@
 
 export function matchesGlob(pattern: string, text: string): boolean {
   if (text === '') return pattern === '';
-  let [p, t, afterStar, retry] = [0, 0, -1, 0];
+  let p = 0;
+  let t = 0;
+  let afterStar = -1;
+  let retry = 0;
   while (t < text.length) {
     if (pattern[p] === '*') {
       afterStar = ++p;

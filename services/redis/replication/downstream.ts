@@ -82,7 +82,8 @@ export class Downstream {
     if (args.length % 2 !== 0) failSyntax();
     const replica = this.replicas.get(client);
     for (let i = 0; i < args.length; i += 2) {
-      const [option, value] = [args[i]?.toLowerCase(), args[i + 1] as string];
+      const option = args[i]?.toLowerCase();
+      const value = args[i + 1] as string;
       if (option === 'listening-port') this.ports.set(client, integer(value));
       else if (option === 'capa' && value === CAPABILITY) this.capable.add(client);
       else if (option === 'ack' && replica) [replica.applied, replica.ackedAt] = [integer(value), this.server.now];
@@ -109,7 +110,8 @@ export class Downstream {
     const start = (text: string): void => {
       client.write(text);
       client.outputLimit.queued = 0;
-      [replica.isOnline, replica.ackedAt] = [true, server.now];
+      replica.isOnline = true;
+      replica.ackedAt = server.now;
     };
     const startFully = (): void => {
       history.isRecorded = true;

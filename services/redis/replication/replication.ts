@@ -134,7 +134,8 @@ export class Replication implements Follower {
 
   private waitAof(call: Call, [local, count, timeout]: Args): Reply {
     const { aof } = this.persistence;
-    const [neededHere, needed] = [integerIn(local, 0, 1), nonNegative(count)];
+    const neededHere = integerIn(local, 0, 1);
+    const needed = nonNegative(count);
     const { offset, appended } = this.markOf(call);
     if (neededHere > 0 && !aof.isOpen)
       fail('ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.');

@@ -61,7 +61,9 @@ export class Upstream {
       if (wasUp) this.connect();
     };
     const link: Link = new Link(server, this.primary, (reply) => this.receive(reply), onClose);
-    [this.link, this.state, this.lastHeard] = [link, 'handshake', server.now];
+    this.link = link;
+    this.state = 'handshake';
+    this.lastHeard = server.now;
     if (config.get('masterauth') !== '')
       link.send(['AUTH', config.get('masteruser') || 'default', config.get('masterauth')]);
     link.send(['REPLCONF', 'listening-port', config.get('port'), 'capa', CAPABILITY]);
@@ -75,7 +77,9 @@ export class Upstream {
       server.host.log('Connection with master lost.');
     }
     this.link?.close();
-    [this.link, this.state, this.transaction] = [undefined, 'connect', ''];
+    this.link = undefined;
+    this.state = 'connect';
+    this.transaction = '';
     applier.discard();
   }
 

@@ -134,7 +134,8 @@ function reconfigureReplicas(group: Group, failover: Failover): void {
       replica.reconfiguration = 'done';
     const mustWait = !isLate && left().some(({ reconfiguration }) => reconfiguration !== undefined);
     if (replica.reconfiguration !== undefined || mustWait || !replica.reconfigure(promoted)) continue;
-    [replica.reconfiguration, replica.reconfiguredAt] = ['sent', group.now];
+    replica.reconfiguration = 'sent';
+    replica.reconfiguredAt = group.now;
     group.event('+slave-reconf-sent', replica);
   }
   if (promoted.isDown || (!isLate && left().some(({ isDown }) => !isDown))) return;

@@ -108,7 +108,8 @@ export class Group {
   store(): void {
     const { announced, currentEpoch, configEpoch, voteEpoch, quorum, downAfter, failoverTimeout } = this;
     const addressOf = ({ ip, port }: Address): Address => ({ ip, port });
-    const [primary, replicas] = [addressOf(announced), this.serversExcept(announced).map(addressOf)];
+    const primary = addressOf(announced);
+    const replicas = this.serversExcept(announced).map(addressOf);
     this.setup.store({ primary, replicas, currentEpoch, configEpoch, voteEpoch, quorum, downAfter, failoverTimeout });
   }
 

@@ -107,7 +107,8 @@ function checkQuorum({ sentinels, quorum }: Group): Reply {
 
 function configure(group: Group, args: Args): Reply {
   for (let i = 1; i < args.length; i += 2) {
-    const [option, text = ''] = [(args[i] as string).toLowerCase(), args[i + 1]];
+    const option = (args[i] as string).toLowerCase();
+    const text = args[i + 1] ?? '';
     if (!Object.hasOwn(SETTINGS, option)) reject(group, `SENTINEL SET with the option ${option}`);
     const value = integerOrUndefined(text) ?? 0;
     if (value <= 0) fail(`ERR Invalid argument '${text}' for SENTINEL SET '${option}'`);

@@ -186,7 +186,8 @@ export class RedisDeployment implements Deployment<RedisHandle>, Replicated {
     const next = this.members.find((name) => addressOf(sentinel, name) === ip);
     if (next === undefined || epoch <= this.epoch) return;
     const old = next === this.primary ? undefined : this.latest.get(this.primary);
-    [this.primary, this.epoch] = [next, epoch];
+    this.primary = next;
+    this.epoch = epoch;
     const own = Object.keys(this.machines).map((name) => addressOf(sentinel, name));
     if (old !== undefined) resetClients(sentinel, old.host, this.port, new Set([...own, ...this.sentinelUsers]));
   }

@@ -225,7 +225,8 @@ function configFrom(given: RedisOptions): RedisSettings['config'] {
   if (configProblem('maxmemory', all['maxmemory'] as string) !== undefined)
     throw new ConfigError('redis.maxMemory', maxMemory, "a number of bytes, or a size such as '100mb'");
   for (const [key, value] of entriesOf(config, 'redis.config')) {
-    const [name, where] = [key.toLowerCase(), `redis.config.${key}`];
+    const name = key.toLowerCase();
+    const where = `redis.config.${key}`;
     const text = (all[name] = typeof value === 'boolean' ? (value ? 'yes' : 'no') : binary(value, where));
     if (name === 'port') countFrom(Number(text), where, 1, 65_535);
     const problem =

@@ -67,7 +67,8 @@ export function exhaustedWitness(sessions: Sessions): Witness {
   const { steps, chains } = sessions;
   const edges = chains.flatMap((chain) =>
     chain.slice(1).map((index, i): Edge => {
-      const [before, after] = [(steps[chain[i] as number] as SessionStep).op, (steps[index] as SessionStep).op];
+      const before = (steps[chain[i] as number] as SessionStep).op;
+      const after = (steps[index] as SessionStep).op;
       return { before: before.id, after: after.id, reason: `session order of ${clientText(after)}` };
     }),
   );

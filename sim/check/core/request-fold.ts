@@ -20,7 +20,8 @@ export function foldRequests<S extends RequestSink>(
   create: (isStreamed: boolean) => S,
 ): () => Folded<S> {
   let streamed: S | undefined;
-  let [hasJobs, hasRequests] = [false, false];
+  let hasJobs = false;
+  let hasRequests = false;
   const wasStreamed = view.follow?.((operation) => {
     if (operation.background === true) hasJobs = true;
     else {
@@ -31,7 +32,8 @@ export function foldRequests<S extends RequestSink>(
   return () => {
     const isComplete = wasStreamed?.() === true && (hasRequests || !hasJobs);
     if (isComplete) return { sink: (streamed ??= create(true)), requests: undefined };
-    const [sink, requests] = [create(false), userRequests(view.operations)];
+    const sink = create(false);
+    const requests = userRequests(view.operations);
     for (const request of requests) sink.add(request);
     return { sink, requests };
   };

@@ -74,7 +74,8 @@ const GENERATED_IDS_OPTIONS: OptionFields<GeneratedIdsOptions> = {
 const byValue = (a: unknown, b: unknown): number => {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   if (typeof a === 'bigint' && typeof b === 'bigint') return Number(a - b);
-  const [x, y] = [comparableText(a), comparableText(b)];
+  const x = comparableText(a);
+  const y = comparableText(b);
   return x < y ? -1 : x > y ? 1 : 0;
 };
 

@@ -247,10 +247,13 @@ export function ancestor(head: Entry | undefined, index: number): Entry | undefi
 
 /** Returns the first pair of entries at which the logs ending in `one` and `other` differ. */
 export function firstDifference(one: Entry, other: Entry): { readonly one: Entry; readonly other: Entry } {
-  let [a, b] = [one, other];
+  let a = one;
+  let b = other;
   for (;;) {
-    const [c, d] = [a.before, b.before];
+    const c = a.before;
+    const d = b.before;
     if (c === undefined || d === undefined || c === d) return { one: a, other: b };
-    [a, b] = [c, d];
+    a = c;
+    b = d;
   }
 }

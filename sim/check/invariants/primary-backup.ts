@@ -283,7 +283,8 @@ class ChainReading<S> extends InvariantObserver<ChainOptions<S>> {
   }
 
   private compare(before: string, after: string): void {
-    const [longer, shorter] = [this.logs.get(before)?.log, this.logs.get(after)?.log];
+    const longer = this.logs.get(before)?.log;
+    const shorter = this.logs.get(after)?.log;
     const last = shorter?.last;
     if (longer === undefined || last === undefined || last.index === 0) return;
     this.comparisons++;

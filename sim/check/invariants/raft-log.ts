@@ -40,7 +40,8 @@ export function checkLog(
 
 function reportClash({ one, other }: EntryConflict, id: string, breaches: Violations): void {
   const { index, term } = other;
-  const [first, second] = [commandText(one), commandText(other)];
+  const first = commandText(one);
+  const second = commandText(other);
   const differ = first === second ? firstDifference(one, other) : { one, other };
   const at = differ.one.index;
   const what =

@@ -266,7 +266,8 @@ function appendedTooOften({ tree, reads }: Traced, nodes: readonly number[]): Ob
 function differing({ tree, reads }: Traced): ObjectConflict {
   const byDepth = [...reads].sort((a, b) => tree.depth(a.node) - tree.depth(b.node));
   for (let i = 1; i < byDepth.length; i++) {
-    const [shorter, longer] = [byDepth[i - 1], byDepth[i]] as [Traced['reads'][number], Traced['reads'][number]];
+    const shorter = byDepth[i - 1] as Traced['reads'][number];
+    const longer = byDepth[i] as Traced['reads'][number];
     if (tree.isBelow(longer.node, shorter.node)) continue;
     const [first, last] = [shorter.span, longer.span].sort((a, b) => a.ret - b.ret) as [Span, Span];
     return {
@@ -286,7 +287,8 @@ const outOfChain = (earlier: Span, later: Span): ObjectConflict => ({
   kind: 'order',
   steps: [earlier, later],
   sentence(words) {
-    const [a, b] = [earlier.source, later.source];
+    const a = earlier.source;
+    const b = later.source;
     const real = words.ended(b, a);
     if (!READS.includes(a.f) && !READS.includes(b.f))
       return `the reads show ${words.named(b)} after ${words.named(a)}; but ${real}`;

@@ -76,7 +76,9 @@ export function textTokens(appended: readonly unknown[], whole: readonly unknown
         own.push(numbers.get(text) as number);
         stops.push(at);
       }
-      [known, path, ends] = [value, own, stops];
+      known = value;
+      path = own;
+      ends = stops;
       return own;
     },
   };

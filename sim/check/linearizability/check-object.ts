@@ -86,7 +86,7 @@ function withoutSettledStart<S>(
   if (prefix.decision.conflict !== undefined) return { prefix };
   const remainders = model.remainders?.(prefix.steps) ?? [];
   let found: Shortened = { prefix };
-  for (let [low, high] = [0, remainders.length]; low < high;) {
+  for (let low = 0, high = remainders.length; low < high;) {
     const middle = (low + high) >>> 1;
     const { steps: left, without } = remainders[middle] as Remainder;
     const steps = left();

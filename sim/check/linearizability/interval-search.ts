@@ -325,7 +325,8 @@ export abstract class IntervalSearch<T extends Span> {
     let entry = 0;
     return this.frames.map(({ trail }) => {
       for (; entry < trail; entry++) {
-        const [i, tag] = [Math.floor((this.trail[entry] as number) / 4), (this.trail[entry] as number) % 4];
+        const i = Math.floor((this.trail[entry] as number) / 4);
+        const tag = (this.trail[entry] as number) % 4;
         if (tag === PLACED_INDEFINITE)
           used[this.windows.classOf[i] as number] = (used[this.windows.classOf[i] as number] as number) + 1;
         else if (tag !== PLACED) position++;

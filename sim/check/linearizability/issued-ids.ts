@@ -20,7 +20,8 @@ const isTimestamp = (value: unknown): value is Timestamp =>
 
 function compare(a: Timestamp, b: Timestamp): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
-  const [x, y] = [[a].flat() as number[], [b].flat() as number[]];
+  const x = [a].flat() as number[];
+  const y = [b].flat() as number[];
   for (let i = 0; i < Math.min(x.length, y.length); i++) {
     const difference = (x[i] as number) - (y[i] as number);
     if (difference !== 0) return difference;

@@ -17,7 +17,8 @@ export function realTimeEdges(all: readonly Span[], words: ValueFormatter): Edge
   for (const a of core) {
     for (const b of core) {
       if (a.ret >= b.call || core.some((c) => a.ret < c.call && c.ret < b.call)) continue;
-      const [x, y] = [a.source, b.source];
+      const x = a.source;
+      const y = b.source;
       const reason = `real time: ${clientText(x)} ended at ${words.instant(x.completedAt)}, ${clientText(y)} began at ${words.instant(y.invokedAt)}`;
       edges.push({ before: x.id, after: y.id, reason });
     }

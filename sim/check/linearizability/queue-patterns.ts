@@ -208,7 +208,8 @@ const overtaking = (a: Passage, b: Passage): ObjectConflict => ({
   kind: 'overtaken',
   steps: [a.enqueued, b.enqueued, ...[b.dequeued, a.dequeued].filter((span) => span !== undefined)],
   sentence(words) {
-    const [from, value] = [words.subject((b.dequeued as Span).source), words.value(a.enqueued.source.input)];
+    const from = words.subject((b.dequeued as Span).source);
+    const value = words.value(a.enqueued.source.input);
     const what =
       a.dequeued === undefined
         ? `no client had dequeued ${value}`

@@ -52,7 +52,8 @@ const stale = (read: Span, missing: Span, root: Span | undefined, reads: readonl
   kind: 'stale-value',
   steps: [...(root === undefined ? [] : [root]), missing, read],
   sentence(words) {
-    const [subject, ended] = [words.subject(read.source), words.ended(missing.source, read.source)];
+    const subject = words.subject(read.source);
+    const ended = words.ended(missing.source, read.source);
     if (reads.includes(missing.source.f))
       return `${subject} although more had been read: ${words.subject(missing.source)}. Earlier, ${ended}`;
     return `${subject}, without ${words.named(missing.source)}; but ${ended}`;

@@ -54,7 +54,8 @@ export class AnomalyFormatter {
   }
 
   reason({ from, to, kind, topic, detail }: CycleEdge): string {
-    const [before, after] = [this.name(from), this.name(to)];
+    const before = this.name(from);
+    const after = this.name(to);
     const key = this.keys[topic];
     switch (kind) {
       case 'so':
@@ -71,7 +72,8 @@ export class AnomalyFormatter {
   }
 
   read({ name, key, reader, other, value, expected, isMisplaced }: ReadAnomaly): string {
-    const [who, writer] = [this.name(reader), other === undefined ? '' : this.name(other)];
+    const who = this.name(reader);
+    const writer = other === undefined ? '' : this.name(other);
     switch (name) {
       case 'G1a':
         return `${who} read ${text(value)} from ${key}, which ${writer} wrote and which never committed: ${clientText(this.of(other as number).op)}'s transaction failed`;
@@ -93,7 +95,8 @@ export class AnomalyFormatter {
   }
 
   pair({ name, key, first, second, value, through }: PairAnomaly): string {
-    const [one, other] = [this.name(first), this.name(second)];
+    const one = this.name(first);
+    const other = this.name(second);
     const version = value === undefined ? `the initial ${key}` : `${key} as ${text(value)} left it`;
     if (name === 'lost update')
       return `${one} and ${other} both read ${version}, and both overwrote it: one update is lost`;

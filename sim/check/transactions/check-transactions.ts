@@ -176,7 +176,8 @@ function evaluate(observations: Observations, level: Level): Evaluation {
       a.witness.operations.length - b.witness.operations.length,
   );
   const direct = anomalies.flatMap(({ refutes }) => refutes);
-  const [weakest, refuted] = [weakestOf(direct), refutedBy(direct)];
+  const weakest = weakestOf(direct);
+  const refuted = refutedBy(direct);
   const common = { weakest, refuted, anomalies };
   if (refuted.includes(level)) {
     const culprit = shortestOf(anomalies.filter(({ refutes }) => refutes.some((weaker) => implies(level, weaker))));

@@ -95,7 +95,10 @@ class Chooser {
     this.keys = [...keys.values()];
     for (const [place, { index }] of this.committed.entries()) this.places.set(index, place);
     const { hasSnapshot, hasPhantoms = false, reads, keeps } = rule;
-    [this.hasSnapshot, this.hasPhantoms, this.reads, this.keeps] = [hasSnapshot, hasPhantoms, reads, keeps];
+    this.hasSnapshot = hasSnapshot;
+    this.hasPhantoms = hasPhantoms;
+    this.reads = reads;
+    this.keeps = keeps;
   }
 
   run(): PossibleOrder | 'none' | undefined {
@@ -259,7 +262,8 @@ class Chooser {
       before = left.length;
       const still: Choice[] = [];
       for (const choice of left) {
-        const [one, other] = [this.isOpen(order, choice), this.isOpen(order, reversed(choice))];
+        const one = this.isOpen(order, choice);
+        const other = this.isOpen(order, reversed(choice));
         if (one && other) still.push(choice);
         else if (!(one || other) || !this.put(order, one ? choice : reversed(choice))) return undefined;
       }

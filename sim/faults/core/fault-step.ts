@@ -26,7 +26,8 @@ export const STEP_VERBS = Object.keys(WORDS) as readonly (keyof StepActions)[];
 const FIELDS = ['node', 'role', ...STEP_VERBS, 'peer', 'nth', 'since', 'delay', 'deadline'];
 
 /** The targets that stand for the node and the peer of a fault's `after` step. */
-export const [NODE, PEER] = ['$node', '$peer'];
+export const NODE = '$node';
+export const PEER = '$peer';
 
 export const verbOf = (step: FaultStep): StepVerb => STEP_VERBS.find((verb) => step[verb] !== undefined) as StepVerb;
 

@@ -6,7 +6,8 @@ import type { Fault, FaultOf } from './fault.ts';
 import { distributionJson, shiftText } from './fault-json.ts';
 
 /** A list of more than MOST nodes is abbreviated to its FIRST few. */
-const [MOST, FIRST] = [8, 4];
+const MOST = 8;
+const FIRST = 4;
 
 /** Creates formatters for the nodes that a fault affects. Lists longer than `most` are abbreviated. */
 function namesOf(most: number) {
@@ -30,7 +31,8 @@ function namesOf(most: number) {
   };
 }
 type Names = ReturnType<typeof namesOf>;
-const [SHORT, WHOLE] = [namesOf(MOST), namesOf(Infinity)];
+const SHORT = namesOf(MOST);
+const WHOLE = namesOf(Infinity);
 
 const percent = (share: number): string => `${Number((share * 100).toPrecision(4))} %`;
 const times = (factor: number): string => `×${factor}`;

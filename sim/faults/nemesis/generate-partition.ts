@@ -83,7 +83,8 @@ export const generatePartition: FaultGenerator = (draw) => {
       return pairs(draw, nodes, window);
     case 'flapping': {
       const groups = anySides(random, nodes).map((side) => inOrder(nodes, side));
-      const [down, up] = [flap(draw, window), flap(draw, window)];
+      const down = flap(draw, window);
+      const up = flap(draw, window);
       return [flapping({ ...window, groups, down, up })];
     }
   }

@@ -208,7 +208,8 @@ function withKeysOut(rows: readonly Row[], name: string): readonly Row[] {
   const keyed = withKeys(events, name);
   if (keyed === events) return rows;
   return rows.map((row, id) => {
-    const [from, to] = [keyed[2 * id], keyed[2 * id + 1]] as [RecordedEvent, RecordedEvent];
+    const from = keyed[2 * id] as RecordedEvent;
+    const to = keyed[2 * id + 1] as RecordedEvent;
     return { ...row, fields: { ...row.fields, key: from.key, input: from.value, output: to.value } };
   });
 }

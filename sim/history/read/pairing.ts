@@ -159,7 +159,8 @@ function paired(events: readonly RecordedEvent[], name: string): Pair[] {
       if (other === undefined || (f !== '' && other.invocation.f !== f))
         throw new ConfigError(placeOf(name, line), f, other === undefined ? 'an earlier invocation of it' : known());
       open.delete(client);
-      [other.completion, other.completed] = [event, sequence];
+      other.completion = event;
+      other.completed = sequence;
     }
   }
   return pairs;

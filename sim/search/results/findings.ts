@@ -152,7 +152,8 @@ export class Findings {
   /** Adds the outcome of a schedule. Call it in schedule order. Returns the stored record if the schedule failed. */
   add({ index, violated, ways, schedule }: SearchOutcome): FailedSchedule | undefined {
     if (violated.length === 0) return undefined;
-    const [faults, { nodes }] = [parseSchedule(schedule), this.options];
+    const faults = parseSchedule(schedule);
+    const { nodes } = this.options;
     const failed = { index, violated, ways, causes: [...causesOf(faults, nodes), ...componentCauses(faults, nodes)] };
     this.addFailed(failed, schedule);
     return failed;

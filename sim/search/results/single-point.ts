@@ -46,7 +46,8 @@ export function singlePointOf(question: SinglePointQuestion): string | undefined
 function isSinglePoint(node: NemesisNode, { property, topology, runWith }: SinglePointQuestion): boolean {
   const window = defaultWindow(topology.end);
   const faults = schedule([crash({ node: node.id, ...window })]);
-  const [baseline, crashed] = [runWith([]), runWith(faults)];
+  const baseline = runWith([]);
+  const crashed = runWith(faults);
   if (baseline.result === undefined || crashed.result === undefined) return false;
   const usual = baselineService(baseline.result, window);
   if (isDown(serviceDuring(crashed.result, window, usual, [node.id], (seed) => runWith(faults, seed).result)))

@@ -63,7 +63,8 @@ function firstChange(trial: Trial, next: Trial): Micros {
   const others = ({ limited, ...rest }: Trial): string =>
     keyOf({ ...rest, limited: { only: limited?.only ?? {} }, faults: [] });
   if (others(trial) !== others(next)) return 0;
-  const [was, is] = [trial.limited?.before ?? Infinity, next.limited?.before ?? Infinity];
+  const was = trial.limited?.before ?? Infinity;
+  const is = next.limited?.before ?? Infinity;
   const start = (fault: Fault): string => keyOf({ ...trial, faults: [{ ...fault, for: undefined }] });
   const changes = trial.faults.map((fault) => {
     const now = next.faults.find(({ id }) => id === fault.id);

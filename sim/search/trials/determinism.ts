@@ -100,7 +100,8 @@ const rowsOf = ({ at }: TraceData): number => at.length;
 function divergentEvent(a: TraceData, b: TraceData): Divergence | undefined {
   const most = Math.max(rowsOf(a), rowsOf(b));
   for (let i = 0; i < most; i++) {
-    const [first, second] = [eventText(a, i), eventText(b, i)];
+    const first = eventText(a, i);
+    const second = eventText(b, i);
     if (first?.at === second?.at && first?.text === second?.text) continue;
     return {
       kind: 'event',
@@ -116,7 +117,8 @@ function eventText(trace: TraceData, i: number): EventText | undefined {
   const at = trace.at[i];
   if (at === undefined) return undefined;
   const name = (index: number | undefined): string => trace.nodes[index ?? -1] ?? '';
-  const [node, peer] = [name(trace.node[i]), name(trace.peer[i])];
+  const node = name(trace.node[i]);
+  const peer = name(trace.peer[i]);
   const patches = trace.patches[i + 1];
   const words = [
     trace.kinds[trace.kind[i] as number] as string,
@@ -140,7 +142,8 @@ function divergentOutcome(a: RunResult, b: RunResult): Divergence | undefined {
     'digest',
   ];
   for (const part of parts) {
-    const [first, second] = [JSON.stringify(a[part]), JSON.stringify(b[part])];
+    const first = JSON.stringify(a[part]);
+    const second = JSON.stringify(b[part]);
     if (first !== second) return { kind: 'outcome', part, ...around(first ?? '', second ?? '') };
   }
   return undefined;

@@ -12,7 +12,8 @@ const digestOf = ({ stdout }) => /\b[\da-f]{16}\b/.exec(stdout)[0];
 
 test('a Compose file has the digest of the scenario that init --from writes in another checkout @slow @long', () => {
   const files = { 'compose.override.yaml': 'x-orrery: { load: { users: 1, steps: [{ request: GET /a }] } }' };
-  const [direct, other] = [orrery(project(files), 'run compose.yaml'), project(files)];
+  const direct = orrery(project(files), 'run compose.yaml');
+  const other = project(files);
   expect(direct.status).toBe(0);
   orrery(other, 'init test --from compose.yaml');
   expect(digestOf(orrery(other, 'run test/compose.orrery.ts'))).toBe(digestOf(direct));

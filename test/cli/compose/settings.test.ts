@@ -159,7 +159,8 @@ test('init writes valid settings and a workflow with two searches, or a design i
 });
 
 test('settings in an included file are rejected with their position', () => {
-  const [compose, files] = [`${API}include: [a.yaml]`, { 'a.yaml': 'include: [b/b.yaml]' }];
+  const compose = `${API}include: [a.yaml]`;
+  const files = { 'a.yaml': 'include: [b/b.yaml]' };
   const db = 'services: { db: { image: postgres } }\n';
   expect(planOf(compose, { ...files, 'b/b.yaml': db }).options.db).toBeDefined();
   expect(() => planOf(compose, { ...files, 'b/b.yaml': `${db}x-orrery: { duration: 50s }` })).toThrow(/b\.yaml:2:1 /);

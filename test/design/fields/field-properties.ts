@@ -106,7 +106,8 @@ export function examineCombination(seed: string): Finding {
   const { design, chosen } = combination(seed);
   return guarded(seed, design, () => {
     const { warnings } = parsed(design);
-    const [measured, models] = [measure(design), modelsOf(design)];
+    const measured = measure(design);
+    const models = modelsOf(design);
     const ignored = warnings.filter(
       ({ path, message }) => message.startsWith('has no effect') && !path.startsWith('faults'),
     );

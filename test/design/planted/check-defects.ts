@@ -218,7 +218,8 @@ const EFFECTS = [
     };
   },
   (b) => {
-    const [entry, database] = [b.queue(), b.add('sql database')];
+    const entry = b.queue();
+    const database = b.add('sql database');
     b.workers(entry, { inbox: b.pick('yes', 'no'), calls: database }, 'target');
     const done = (run) =>
       oracle.repeated(

@@ -7,8 +7,11 @@ const isOf = (component, node) => node.split(/[.-]/)[0] === component;
 /** Runs a design, and records its calls, the growth of the logs of `target`, the rows that its restarts changed, and its final states. */
 export function recordRun(text, seed) {
   const scenario = scenarioFrom(text);
-  const [calls, states, logged] = [new Map(), new Map(), {}];
-  const [tables, reverted] = [new Map(), []];
+  const calls = new Map();
+  const states = new Map();
+  const logged = {};
+  const tables = new Map();
+  const reverted = [];
   const recorder = {
     name: 'recorder',
     kind: 'history',
@@ -23,7 +26,8 @@ export function recordRun(text, seed) {
         });
       return {
         handled({ id, life }) {
-          const [before, state] = [tables.get(id), view.state(id)];
+          const before = tables.get(id);
+          const state = view.state(id);
           if (state !== undefined) tables.set(id, { life, state });
           if (state !== undefined && before !== undefined && before.life !== life) {
             const rows = new Map(rowsOf(state));
@@ -76,7 +80,8 @@ function rowsOf(state) {
 export const rowsIn = (recording, store) => recording.statesOf(store).flatMap(rowsOf);
 
 export function hasLostWrite(recording, store, overwrites) {
-  const [rows, writes] = [rowsIn(recording, store), recording.writesTo(store)];
+  const rows = rowsIn(recording, store);
+  const writes = recording.writesTo(store);
   const isStored = (write) => rows.some(([key, value]) => key === keyOf(write) && value === valueOf(write));
   const attempts = (write) => writes.filter(({ operation }) => operation === write.operation);
   const mayReplace = (other, write) =>

@@ -68,8 +68,10 @@ const MANY_KEYS = { keys: 1e9, skew: 0 };
 
 const LAWS: Record<string, (draft: Draft) => void> = {
   'a cold cache misses once for each key and repeat'(d) {
-    const [inner, outer] = [d.pick(2, 3, 5), d.pick(1, 2, 3)];
-    const [cache, store] = [d.add('cache'), d.add(d.pick('kv store', 'sql database'))];
+    const inner = d.pick(2, 3, 5);
+    const outer = d.pick(1, 2, 3);
+    const cache = d.add('cache');
+    const store = d.add(d.pick('kv store', 'sql database'));
     const reader = d.add('server', { calls: { [store]: { times: inner, cache, parallel: d.pick(true, false) } } });
     const api = d.add('server', { calls: { [d.route(reader)]: { times: outer } } });
     d.add('clients', { users: 1, 'think time': '200ms', keys: d.pick(2, 1000), calls: d.route(api) });
@@ -80,7 +82,9 @@ const LAWS: Record<string, (draft: Draft) => void> = {
   },
 
   'a queue gets one message for each write and repeat'(d) {
-    const [reads, times, queue] = [d.pick(50, 70, 90), d.pick(1, 2), d.add('queue')];
+    const reads = d.pick(50, 70, 90);
+    const times = d.pick(1, 2);
+    const queue = d.add('queue');
     const api = d.add('server', { calls: { [d.route(queue)]: { times, async: d.pick(true, false) } } });
     d.add('clients', { rate: '50/s', reads: `${reads}%`, calls: d.route(api) });
     const result = d.run();
@@ -90,7 +94,8 @@ const LAWS: Record<string, (draft: Draft) => void> = {
   },
 
   'a slowdown multiplies the latency of every type that has one'(d) {
-    const [latency, factor] = [d.pick(20, 40), d.pick(3, 8)];
+    const latency = d.pick(20, 40);
+    const factor = d.pick(3, 8);
     const slowed = WAITING_TYPES.map(({ name, consumes }) => {
       const source = consumes && d.add(consumes.refersTo as string);
       const one = d.add(name, {
@@ -192,7 +197,8 @@ const LAWS: Record<string, (draft: Draft) => void> = {
 
   'calls leave their region only while it is down'(d) {
     const regions = d.pick(['east', 'west'], ['north', 'east', 'west']);
-    const [region, instances] = [d.pick(...regions), regions.length * d.pick(1, 2)];
+    const region = d.pick(...regions);
+    const instances = regions.length * d.pick(1, 2);
     const api = d.add('server', { instances, regions });
     const prefer = { prefer: 'same region' };
     const calls = d.pick<() => unknown>(
@@ -214,7 +220,9 @@ const LAWS: Record<string, (draft: Draft) => void> = {
   },
 
   'workers scale to the depth of their queue divided by the target'(d) {
-    const [queue, depth, max] = [d.add('queue'), d.pick(2, 5, 10), d.pick(3, 12)];
+    const queue = d.add('queue');
+    const depth = d.pick(2, 5, 10);
+    const max = d.pick(3, 12);
     const autoscale = { min: d.pick(0, 1), max, 'queue depth': depth, every: '500ms' };
     d.add('workers', { queue, latency: '1m', concurrency: d.pick(1, 3), autoscale });
     d.add('clients', { users: d.pick(2, 3), 'think time': '100ms', until: '2s', calls: d.route(queue) });

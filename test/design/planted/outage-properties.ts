@@ -37,7 +37,8 @@ function recovery(result, design) {
   if (failures(between(classes[0], deadline)).length === 0)
     return mayDropWrites ? ['unclear', true] : ['healthy', status !== 'violated', status];
   const isHarmed = classes.some((requests) => {
-    const [before, late] = [between(requests, 0, s(4.5)).length, between(requests, deadline)];
+    const before = between(requests, 0, s(4.5)).length;
+    const late = between(requests, deadline);
     const failed = failures(late).length;
     const isDown = before > 0 && streaks(late)[0]?.length === failed;
     return isDown || (before >= 60 && failed >= 30 && failed > 0.3 * late.length);
@@ -83,7 +84,8 @@ const windowed =
   (title, isGood) =>
   (result, { slo }) => {
     const { operations } = result;
-    const [length, step] = [s(slo.window), s(slo.window) / 10];
+    const length = s(slo.window);
+    const step = s(slo.window) / 10;
     const starts = operations.map(startOf);
     let worst = 1;
     for (let from = 0; from + length - step <= Math.max(...starts); from += step) {
@@ -130,7 +132,8 @@ const PROPERTIES = {
 
 /** Returns the disagreements, and how often each oracle found harm or none. */
 export function injectOutages(count, first = 0) {
-  const [problems, cases] = [[], {}];
+  const problems = [];
+  const cases = {};
   for (let i = first; i < first + count; i++) {
     const design = outageDesign(String(i));
     // The oracles judge this run, and not what a longer one would show.

@@ -84,17 +84,10 @@ export class Builder {
           fallback: 'stale',
         },
       }),
+      () => this.regionalCall(),
       () => {
-        const [region, prefer] = ['east', 'same region'];
-        const spread = this.addExactly('server', { instances: 2, region: [region, 'west'] });
-        const near = this.pick(
-          () => this.add('load balancer', { region, prefer, calls: spread }),
-          () => plain({ region, calls: { [spread]: { prefer } } }),
-        );
-        return { [near()]: { async: 'yes' } };
-      },
-      () => {
-        const [main, backup] = [plain(), plain()];
+        const main = plain();
+        const backup = plain();
         return { [this.add('load balancer', { calls: [main, backup], backup, embedded: this.pick('yes', 'no') })]: {} };
       },
       () => {
@@ -106,11 +99,13 @@ export class Builder {
         return { [limiter]: { 'expected rejection': 'rate limited' } };
       },
       () => {
-        const [a, b] = [plain(), plain()];
+        const a = plain();
+        const b = plain();
         return { [this.add('load balancer', { calls: [a, b], weights: { [a]: 3, [b]: 1 } })]: {} };
       },
       () => {
-        const [a, b] = [plain({ endpoints: { one: {} } }), plain({ endpoints: { two: {} } })];
+        const a = plain({ endpoints: { one: {} } });
+        const b = plain({ endpoints: { two: {} } });
         return { [this.add('load balancer', { calls: [a, b], routes: { one: a, two: b } })]: { endpoint: 'one' } };
       },
       () => {
@@ -131,6 +126,17 @@ export class Builder {
         return { [pooled]: { pool: 5 }, [plain()]: { holding: pooled } };
       },
     )();
+  }
+
+  private regionalCall(): Record<string, Fields> {
+    const region = 'east';
+    const prefer = 'same region';
+    const spread = this.addExactly('server', { instances: 2, region: [region, 'west'] });
+    const near = this.pick(
+      () => this.add('load balancer', { region, prefer, calls: spread }),
+      () => this.add('server', { region, calls: { [spread]: { prefer } } }),
+    );
+    return { [near()]: { async: 'yes' } };
   }
 
   serviceTime(): Fields {

@@ -16,7 +16,9 @@ checks: { ${check} }`;
 const shop = (fields) => `shop: { type: server, ${fields} }`;
 const ORDERS = 'orders: { type: postgres, replicas: "1, async", replication lag: 400ms }';
 const OTHER = 'other: { type: kv store }';
-const [DURABLE, FRESH, DESTROY] = ['writes: never lost', 'reads: never stale', '{ destroy: orders.1, at: 2s }'];
+const DURABLE = 'writes: never lost';
+const FRESH = 'reads: never stale';
+const DESTROY = '{ destroy: orders.1, at: 2s }';
 
 describe('writes', () => {
   test.each([
@@ -43,7 +45,8 @@ describe('writes', () => {
     'are lost in a wipe but not in a restart of a %s, although every key is written again',
     (type) => {
       const parts = [shop('calls: orders'), `orders: { type: ${type} }`];
-      const [wipe, restart] = ['{ wipe: orders, at: 1500ms, for: 10ms }', '{ restart: orders, at: 2s }'];
+      const wipe = '{ wipe: orders, at: 1500ms, for: 10ms }';
+      const restart = '{ restart: orders, at: 2s }';
       const results = [restart, wipe, `${wipe}, ${restart}`, `${wipe}, { crash: orders, at: 4s }`].map((faults) =>
         runDesign(design(parts, DURABLE, faults, 'reads: 0%, keys: 2')),
       );

@@ -23,10 +23,8 @@ const valueOf = (result, title) => verdictOf(result, title).measured.value;
 const sum = (values = []) => values.reduce((a, b) => a + b, 0);
 
 describe('syntax', () => {
-  const [p50, p99] = [
-    { share: 0.5, within: ms(50) },
-    { share: 0.99, within: ms(200) },
-  ];
+  const p50 = { share: 0.5, within: ms(50) };
+  const p99 = { share: 0.99, within: ms(200) };
 
   test.each([
     '{ latency: "p99 < 200ms, p50 < 50ms" }',
@@ -247,7 +245,8 @@ faults: ${faults}
 checks: { replication lag: ${limit} }`);
 
   test('is the configured lag, for each write and replica', () => {
-    const [tight, loose] = [lagged('p1 < 280ms'), lagged('< 500ms')];
+    const tight = lagged('p1 < 280ms');
+    const loose = lagged('< 500ms');
     expect([valueOf(tight, 'replication lag'), valueOf(loose, 'replication lag')]).toEqual([0, 1]);
     expect(verdictOf(loose, 'replication lag').message).toContain(` ${2 * loose.operations.length} `);
   });

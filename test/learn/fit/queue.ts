@@ -42,7 +42,8 @@ export function simulate({
     const pool = pools[i % instances];
     const endpoint = names[random.int(names.length)];
     const time = (part) => Math.round(endpoints[endpoint][part]?.(random) ?? 0);
-    const [thread, core] = [earliest(pool.threads), earliest(pool.cores)];
+    const thread = earliest(pool.threads);
+    const core = earliest(pool.cores);
     const admitted = Math.max(now, pool.threads[thread] ?? 0);
     pool.cores[core] = Math.max(admitted, pool.cores[core]) + time('service');
     const calls = pool.cores[core] + time('latency');
@@ -68,7 +69,8 @@ export function simulate({
 export function simulateEventLoop({ seed = 1, count = 4000, gap, piece, call, hasCallers = true, resolution = 1 }) {
   const random = new RandomStream(String(seed), 'loop');
   const floor = (time) => time - (time % resolution);
-  let [now, free] = [0, 0];
+  let now = 0;
+  let free = 0;
   const ready = Array.from({ length: count }, () => ({ at: (now += Math.round(gap(random))) })).reverse();
   const jobs = [];
   while (ready.length > 0) {

@@ -68,7 +68,8 @@ test('an imported design behaves like the recorded system @slow', () => {
   for (const ratio of [...ratios, requestsBetween(result).length / requestsBetween(recording).length])
     expect(Math.abs(ratio - 1)).toBeLessThan(0.1);
   expect(successRate(result)).toBe(1);
-  const [before, after] = [parse(imported), parse(text)];
+  const before = parse(imported);
+  const after = parse(text);
   expect(after.checks).toEqual(before.checks);
   for (const [name, { type }] of Object.entries(before.components)) expect(after.components[name].type).toBe(type);
   expect(Math.abs(parseFloat(after.components.memo['hit rate']) - 80)).toBeLessThan(5);

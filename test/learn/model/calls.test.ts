@@ -87,7 +87,8 @@ describe('concurrency', () => {
 
   test('queries that start late because they wait for one connection show a limit of their caller', () => {
     const random = new RandomStream('pool', 'test');
-    const [starts, waits] = [[0], [0]];
+    const starts = [0];
+    const waits = [0];
     for (let n = 1; n < 1_000; n++) {
       starts.push(starts[n - 1] - 25 * Math.log(1 - random.next()));
       waits.push(Math.max(0, starts[n - 1] + waits[n - 1] + 10.05 - starts[n]));

@@ -112,7 +112,8 @@ class Simulation {
 
   request(instance, isKept, answered) {
     const { work, pool, queries, query, network } = this.system;
-    const [trace, host] = [this.sent++, this.hosts[instance]];
+    const trace = this.sent++;
+    const host = this.hosts[instance];
     const pooled = (scope, step) => (pool.scope === scope ? holding(host.pool, step) : step);
     const traced = (cells, step) => (done) => {
       const start = this.now;

@@ -21,7 +21,9 @@ test('an unknown format names the columns to convert it to', () => {
   expect(errorOf('{"events":[]}')).toContain('trace_id, span_id');
 });
 
-const [SECONDS, START, END] = [1_700_000_000, '2023-11-14T22:13:20Z', '2023-11-14T22:13:20.250Z'];
+const SECONDS = 1_700_000_000;
+const START = '2023-11-14T22:13:20Z';
+const END = '2023-11-14T22:13:20.250Z';
 const event = {
   'trace.trace_id': '7',
   'trace.span_id': '8',
@@ -50,7 +52,8 @@ describe.each([
   withJq('is read after the suggested conversion', () => {
     const [, flags, filter] = /jq (\S+) '(.*)'/.exec(errorOf(input));
     const { stdout } = spawnSync('jq', [flags, filter], { input, encoding: 'utf8' });
-    const [start, end] = [SECONDS * 1e6, SECONDS * 1e6 + 250_000];
+    const start = SECONDS * 1e6;
+    const end = SECONDS * 1e6 + 250_000;
     expect(spansOf(stdout).at(-1)).toMatchObject({ trace: '7', id: '8', parent: '9', service: 'cart', start, end });
   });
 });

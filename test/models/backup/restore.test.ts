@@ -116,7 +116,9 @@ describe('a standby', () => {
   };
 
   test('recovers faster the hotter it is @slow', () => {
-    const [hot, warm, cold] = [withStandby('hot'), withStandby('warm'), withStandby('cold')];
+    const hot = withStandby('hot');
+    const warm = withStandby('warm');
+    const cold = withStandby('cold');
     expect(hot.away).toBeLessThan(warm.away);
     expect(warm.away).toBeLessThan(cold.away);
   });

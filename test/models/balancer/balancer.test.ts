@@ -364,7 +364,9 @@ describe('slow start', () => {
     };
     // 150 requests take 2 s. As the weight grows from 0.1…0.2 to 1, the fraction is about 0.13, then 0.33…0.41, then
     // 0.5.
-    const [early, middle, late] = [shareOf(back), shareOf(back + s(5)), shareOf(back + s(11))] as const;
+    const early = shareOf(back);
+    const middle = shareOf(back + s(5));
+    const late = shareOf(back + s(11));
     const error = 4 * Math.sqrt(0.25 / 150);
     expect(Math.abs(early - 0.13)).toBeLessThan(error);
     expect(Math.abs(middle - 0.375)).toBeLessThan(error);

@@ -84,7 +84,8 @@ describe('[L8] n balls into n bins, 10 × 100,000; d = 4 is unpublished', () => 
     const moved = (by: readonly number[], h: number): number[] => level.map((x, i) => x + h * (by[i] as number));
     const h = 1e-3;
     for (let step = 0; step < 1_000; step++) {
-      const [a, b] = [slope(level), slope(moved(slope(level), h / 2))];
+      const a = slope(level);
+      const b = slope(moved(slope(level), h / 2));
       const c = slope(moved(b, h / 2));
       const e = slope(moved(c, h));
       level = level.map(

@@ -56,7 +56,9 @@ interface AsideWorld {
 function aside(body: Body, setting: AsideWorld = {}, late = ms(1), incident: (world: World) => void = () => {}) {
   const { server, options, servers = 1, tier = ([first]) => singleCache(first as CacheServerRef) } = setting;
   const world = new World({ seed: 'aside' });
-  const [store, a, b] = [world.ref<KvProtocol>('store'), world.ref<KvProtocol>('a'), world.ref<KvProtocol>('b')];
+  const store = world.ref<KvProtocol>('store');
+  const a = world.ref<KvProtocol>('a');
+  const b = world.ref<KvProtocol>('b');
   const toA = { from: store, to: a, latency: constant(late) };
   const fromB = { from: b, to: store, latency: constant(setting.toStore ?? ms(1)) };
   world.links({ latency: constant(ms(1)), transport: 'stream', pairs: [toA, fromB] });

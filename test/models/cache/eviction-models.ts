@@ -46,7 +46,8 @@ const counting =
         let evicted: string | undefined;
         if (!hit && cached.length === capacity) {
           const ranked = cached.toSorted((a, b) => {
-            const [x, y] = [counts.get(a), counts.get(b)];
+            const x = counts.get(a);
+            const y = counts.get(b);
             return (x?.count ?? 0) - (y?.count ?? 0) || (x?.since ?? 0) - (y?.since ?? 0);
           });
           evicted = ranked[0] as string;
@@ -164,7 +165,10 @@ const twoQueues = (capacity: number): PlainCache => {
  * ARC(c) from figure 4 of the paper, case by case, with the most recently used key first. It does not support removals.
  */
 const adaptive = (c: number): PlainCache => {
-  const [t1, t2, b1, b2]: [string[], string[], string[], string[]] = [[], [], [], []];
+  const t1: string[] = [];
+  const t2: string[] = [];
+  const b1: string[] = [];
+  const b2: string[] = [];
   let p = 0;
   let evicted: string | undefined;
   const replace = (key: string): void => {

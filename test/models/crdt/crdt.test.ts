@@ -109,7 +109,9 @@ describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ 
     fc.assert(
       fc.property(steps(drafts), fc.nat(), fc.nat(), (script, i, j) => {
         const { all } = played(script);
-        const [a, b, c] = [all.at(-1), all[i % all.length], all[j % all.length]];
+        const a = all.at(-1);
+        const b = all[i % all.length];
+        const c = all[j % all.length];
         expect(brokenMergeLaw(type, a, b, c)).toBeUndefined();
       }),
       { numRuns: 150 },
@@ -303,7 +305,8 @@ describe('semantics of each type', () => {
           );
           const list: string[] = [];
           const isLater = (id: string, than: string): boolean => {
-            const [x, y] = [all.elements[id], all.elements[than]];
+            const x = all.elements[id];
+            const y = all.elements[than];
             return (
               x !== undefined &&
               y !== undefined &&

@@ -122,7 +122,8 @@ test('a server that receives a delayed deployment is rolled back again', () => {
 
 test('blue-green restarts a stopped old version before it switches traffic back', () => {
   const { world, server } = releasing([], { at: s(1_000) });
-  const [blue, green] = [server('blue'), server('green', true)];
+  const blue = server('blue');
+  const green = server('green', true);
   const split = world.node('split', { actor: trafficSplit({ sides: { live: blue, next: green } }) });
   const strategy = blueGreen({ split, servers: [green], keepWarm: s(1) });
   const plan = { servers: [blue], from: 'old', to: 'new', at: s(1), strategy, bake: s(10) };

@@ -46,7 +46,8 @@ describe('[A13c] the instance counts of two versions match Argo Rollouts', () =>
         const update = canaryUpdate({ replicas, surge, unavailable: missing });
         const wanted = update.wanted(weight);
         const least = replicas - (surge + missing === 0 ? 1 : missing);
-        let [stable, canary] = [replicas, 0];
+        let stable = replicas;
+        let canary = 0;
         for (let i = 0; i < 200 && (stable !== wanted.stable || canary !== wanted.canary); i++) {
           ({ stable, canary } = update.next(weight, of(stable), of(canary)));
           expect(stable + canary).toBeLessThanOrEqual(replicas + surge);

@@ -40,7 +40,10 @@ describe('[A13a] a rolling update matches Kubernetes', () => {
   /** Steps until nothing changes. New instances become ready after one wave, or never. */
   function rolled(options, getsReady = true) {
     const update = rollingUpdate(options);
-    let [old, fresh, ready, waves] = [options.replicas, 0, 0, 0];
+    let old = options.replicas;
+    let fresh = 0;
+    let ready = 0;
+    let waves = 0;
     for (;;) {
       const before = `${old} ${fresh} ${ready}`;
       fresh = update.next(of(old), of(fresh, ready));

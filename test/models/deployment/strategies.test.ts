@@ -32,7 +32,9 @@ function releasing({ strategy, spare = 0, replicas = 10, versions = GOOD, server
   const stage = () => (world.named('release').state as RolloutState).stage;
   /** Returns the minimum ready count and the maximum running count during the release, and its end time. */
   const watch = (until: number) => {
-    let [least, most, over] = [Infinity, 0, Infinity];
+    let least = Infinity;
+    let most = 0;
+    let over = Infinity;
     for (let at = s(1); at <= until; at += ms(100)) {
       drive(world, at);
       least = Math.min(least, states().filter((state) => state.isReady).length);

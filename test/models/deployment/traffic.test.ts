@@ -32,7 +32,8 @@ function service(versions, options = {}, isSpare = true) {
     const actor = loadBalancer({ backends: servers, policy: roundRobin(), attempts: 1 });
     return { servers, balancer: world.node(`${name}-balancer`, { actor }) };
   };
-  const [live, next] = [side('live', false), side('next', isSpare)];
+  const live = side('live', false);
+  const next = side('next', isSpare);
   const sides = { live: live.balancer, next: next.balancer };
   const split = world.node('split', { actor: trafficSplit({ sides, ...options }) });
   for (let i = 1; i <= 10; i++) {

@@ -11,7 +11,8 @@ function lookups(seconds, zone, { chain = 1, connects = false, ...options } = {}
   world.links({ latency: constant(ms(1)) });
   const add = (id, parts) => world.node(id, { actor: defineActor({ role: id, init: () => ({}), ...parts }) });
   const { id, index } = add('site', { on: { get: () => 'page' } });
-  const [queries, seen] = [[], []];
+  const queries = [];
+  const seen = [];
   function* resolve(_, ctx) {
     queries.push(Math.round(world.now / s(1)));
     const behaviour = zone(queries.at(-1));

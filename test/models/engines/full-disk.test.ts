@@ -38,7 +38,8 @@ function attempt(act: () => void): boolean {
 
 describe.each(ENGINES)('%s', (_name, engine) => {
   test('loses nothing when the disk fills up during a flush, a compaction or a split @slow', () => {
-    let [refused, interrupted] = [0, 0];
+    let refused = 0;
+    let interrupted = 0;
     for (let room = 0; room < 60; room += 2) {
       const disk = new FillingDisk();
       const host = driven(engine, disk);

@@ -21,7 +21,8 @@ const SERIES = 100;
 
 /** Generates five samples per millisecond, and as many reads of a series' latest sample. */
 function sampleOperation(_ctx, n) {
-  const [series, time] = [`s${(n >> 1) % SERIES}`, Math.floor(n / 10)];
+  const series = `s${(n >> 1) % SERIES}`;
+  const time = Math.floor(n / 10);
   if (n % 2 === 1) return { message: 'latest', payload: { series, at: time, lookback: 200 } };
   return { message: 'append', payload: { samples: [{ series, time, value: n }] } };
 }

@@ -69,7 +69,8 @@ describe('duplicate samples', () => {
   });
 
   test('a different value is rejected, or replaces the first', () => {
-    const [refusing, replacing] = [storeOf({ outOfOrder: '1s' }), storeOf({ outOfOrder: '1s', duplicates: 'replace' })];
+    const refusing = storeOf({ outOfOrder: '1s' });
+    const replacing = storeOf({ outOfOrder: '1s', duplicates: 'replace' });
     for (const host of [refusing, replacing]) {
       for (const time of [10, 310]) put(host, 'cpu', time, 1);
       rest(host);

@@ -27,7 +27,9 @@ function after(appends: readonly Append[]): unknown {
   return linesOf(world)[0];
 }
 
-const [STORED, REPEATED, REFUSED] = [false, true, 'wrong-version'];
+const STORED = false;
+const REPEATED = true;
+const REFUSED = 'wrong-version';
 
 // These cases come from EventStoreDB's own tests.
 describe('[C5a] an append is checked against its expected version', () => {

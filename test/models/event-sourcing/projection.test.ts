@@ -152,7 +152,8 @@ test('a view stored separately from its position counts events twice after a cra
   const world = shop({ checkpoint: 'apart' }, busy);
   fallOver(world, 'sales', [400]);
   drive(world, s(10));
-  const [sold, truth] = [viewOf(world), foldOf(world)];
+  const sold = viewOf(world);
+  const truth = foldOf(world);
   expect(sold['tea']).toBeGreaterThan(truth['tea'] as number);
 });
 

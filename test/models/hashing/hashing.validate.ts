@@ -125,7 +125,8 @@ describe('bounded loads (Mirrokni, Thorup and Zadimoghaddam): the keys moved per
     return moves / (rings * perMember);
   };
   test.each([1.1, 1.25, 2])('c = %d', (factor) => {
-    const [few, many] = [movesOf(100, factor), movesOf(400, factor)] as const;
+    const few = movesOf(100, factor);
+    const many = movesOf(400, factor);
     printLine(`[D1] bounded loads, c ${factor}: ${few.toFixed(2)} moves of 100 members, ${many.toFixed(2)} of 400`);
     expect(many).toBeLessThan(1.5 * few);
     expect(few).toBeGreaterThan(0.8);

@@ -137,7 +137,8 @@ describe('a Snowflake id', () => {
     });
     fc.assert(
       fc.property(moves, (path) => {
-        let [now, reserved] = [1_000, 0];
+        let now = 1_000;
+        let reserved = 0;
         let clock = { last: 0, sequence: 0 };
         const made: string[] = [];
         for (const move of path) {

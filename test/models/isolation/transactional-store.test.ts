@@ -214,7 +214,9 @@ test.each([twoPhaseLocking(), { ...sqlServer('serializable'), looksAfter: ms(20)
   'under $name, deadlocks that waiting scans run into are resolved',
   (level) => {
     const work = (random) => {
-      const [own, other, scans] = ['abc'[random.between(0, 2)], 'abc'[random.between(0, 2)], random.next() < 0.5];
+      const own = 'abc'[random.between(0, 2)];
+      const other = 'abc'[random.between(0, 2)];
+      const scans = random.next() < 0.5;
       return {
         f: 'scan',
         *run(transaction) {

@@ -28,7 +28,9 @@ function rates({ size, locks, rows }: LockLoad, count: number, seed: number): Lo
     isWaiting: false,
   }));
   const order = workers.map((_, worker) => worker);
-  let [begun, waits, deadlocks] = [0, 0, 0];
+  let begun = 0;
+  let waits = 0;
+  let deadlocks = 0;
   const again = (worker: (typeof workers)[number]): void => {
     Object.assign(worker, { id: table.begin(state), taken: 0, isWaiting: false });
     begun++;
@@ -87,11 +89,10 @@ const pairwise = ({ size, locks, rows }: LockLoad): number =>
   ((size - 1) * locks * (locks - 1) ** 2 * (locks + 1)) / (12 * rows * rows);
 
 test('[E13e] two-phase locking: waits and deadlocks per transaction', () => {
-  const [few, many] = [
-    { size: 20, locks: 4, rows: 2_000 },
-    { size: 20, locks: 8, rows: 8_000 },
-  ];
-  const [small, large] = [measured(few, 0), measured(many, 1)];
+  const few = { size: 20, locks: 4, rows: 2_000 };
+  const many = { size: 20, locks: 8, rows: 8_000 };
+  const small = measured(few, 0);
+  const large = measured(many, 1);
   const waits = (runs: readonly LockRates[]): number[] => runs.map((run) => run.waits);
   judge([
     { name: '[E13e] waits, 20 × 4 of 2,000 rows', published: 0.095, figures: waits(small), tolerance: 0.04 },

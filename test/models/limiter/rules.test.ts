@@ -79,7 +79,8 @@ describe('matching descriptors to rules', () => {
     const entry = fc.record({ key: fc.constantFrom('user'), value: fc.string() });
     fc.assert(
       fc.property(entry, entry, (a, b) => {
-        const [first, second] = [rules.match([a])?.count, rules.match([b])?.count];
+        const first = rules.match([a])?.count;
+        const second = rules.match([b])?.count;
         if (first !== undefined && second !== undefined) expect(first === second).toBe(a.value === b.value);
       }),
     );

@@ -192,7 +192,8 @@ describe('brokers', () => {
         }
     });
     drive(world, s(1));
-    const [leader, follower] = ['offset-out-of-range', 'offset-not-available'];
+    const leader = 'offset-out-of-range';
+    const follower = 'offset-not-available';
     const behind = 'unknown-leader-epoch';
     expect(seen).toEqual([leader, behind, follower, behind, follower, behind]);
   });

@@ -28,7 +28,9 @@ export function rumour(n: number, options: RumourOptions, seed: string): Spread 
   const knows = new Float32Array(n).fill(1, 0, 1);
   hot[0]?.set('r', 0);
   let spreading = [0];
-  let [told, last, heard] = [0, 0, 1];
+  let told = 0;
+  let last = 0;
+  let heard = 1;
   for (let cycle = 1; spreading.length > 0; cycle++) {
     const fresh: number[] = [];
     for (const member of spreading) {
@@ -81,7 +83,8 @@ export function rumourInWorld(n: number, rumours: RumourOptions, seed: string): 
   const states = world.nodes.map((node) => node.state as EpidemicState);
   states[0]?.updates.set('r', '');
   states[0]?.hot.set('r', 0);
-  let [last, heard] = [0, 1];
+  let last = 0;
+  let heard = 1;
   for (let round = 1; states.some(({ hot }) => hot.size > 0); round++) {
     drive(world, s(round) + ms(500));
     const now = states.filter(({ updates }) => updates.has('r')).length;

@@ -51,7 +51,8 @@ const gossipConfirmation = designOf(gossipDesigns, 'gossip-confirmation');
 
 /** Returns the length of silence at which φ reaches a level, to the microsecond. */
 function silenceFor<S>(detector: FailureDetector<S>, state: S, last: number, level: number): number {
-  let [low, high] = [0, s(1000)];
+  let low = 0;
+  let high = s(1000);
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     if (detector.level(state, last + middle) < level) low = middle;
@@ -298,7 +299,12 @@ describe('SWIM', () => {
   });
 
   test('the two sides of a healed partition find each other again', () => {
-    const [n1, n2, n3, n4, n5, n6] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'] as const;
+    const n1 = 'n1';
+    const n2 = 'n2';
+    const n3 = 'n3';
+    const n4 = 'n4';
+    const n5 = 'n5';
+    const n6 = 'n6';
     const faults: Fault[] = [
       partition({
         at: s(2),

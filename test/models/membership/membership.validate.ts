@@ -105,7 +105,8 @@ describe('[G3] SWIM', () => {
 
   /** Returns the fraction of members that are falsely suspected per period. */
   const falsePositives = (deliver: number, k: number, seed: string): number => {
-    const [n, periods] = [32, 60];
+    const n = 32;
+    const periods = 60;
     const options = { probing: 'random', indirect: k, suspicion: 100_000 } as const;
     const { world, states } = swimWorld(n, seed, options, 1 - deliver);
     const misses = (target: number): number =>
@@ -152,7 +153,8 @@ describe('[G5] φ', () => {
     const share = (seed: string): number => {
       const random = new RandomStream(seed, 'gaps');
       const state = detector.watch(0);
-      let [now, wrong] = [0, 0];
+      let now = 0;
+      let wrong = 0;
       for (let i = 0; i < 21_000; i++) {
         now += Math.max(1, random.sample(gaps));
         if (i >= 1000 && suspects(detector, state, now)) wrong++;

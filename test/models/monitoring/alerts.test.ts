@@ -46,7 +46,8 @@ describe('[J1a] an alert', () => {
 function noticed(errors: number, rule: AlertRule, lasts: number): { readonly after: number; readonly over: number } {
   let marks: readonly ProbeMark[] = [];
   let state: AlertState = { firing: false };
-  let [after, over] = [Infinity, Infinity];
+  let after = Infinity;
+  let over = Infinity;
   const start = 6.5 * 3_600;
   const end = start + lasts;
   for (let second = 0; second < end + 3_700 && over === Infinity; second++) {

@@ -276,7 +276,8 @@ describe('key prefix predicates', () => {
       ['a/1', 1],
       ['b/1', 1],
     ]);
-    const [first, second] = [table.begin(state), table.begin(state)];
+    const first = table.begin(state);
+    const second = table.begin(state);
     const { outcome } = table.execute(state, first, { op: 'read', where: { startsWith: 'a/' } });
     const inserted = table.execute(state, second, { op: 'insert', key: 'a/2', value: 2 });
     const elsewhere = table.execute(state, table.begin(state), { op: 'insert', key: 'b/2', value: 2 });

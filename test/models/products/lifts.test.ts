@@ -24,7 +24,8 @@ test('look reverses once, so it travels at most one round trip', () => {
   const start = fc.record({ floor: fc.nat(FLOORS - 1), isGoingUp: fc.boolean() });
   fc.assert(
     fc.property(start, fc.uniqueArray(fc.nat(FLOORS - 1), { minLength: 1 }), (from, calls) => {
-      const [low, high] = [Math.min(from.floor, ...calls), Math.max(from.floor, ...calls)];
+      const low = Math.min(from.floor, ...calls);
+      const high = Math.max(from.floor, ...calls);
       const [ahead, behind] = from.isGoingUp ? [high, low] : [low, high];
       const turns = calls.some((call) => call !== from.floor && call > from.floor !== from.isGoingUp);
       expect(way('look', from, calls)).toBe(Math.abs(ahead - from.floor) + (turns ? Math.abs(ahead - behind) : 0));

@@ -167,7 +167,8 @@ test('a directory locates devices even after their gateway crashes, and forgets 
 test('the newest connection wins, whichever gateway reports last', () => {
   const world = newWorld();
   const directory = world.node('directory', { actor: connectionDirectory() });
-  const [left, present] = [world.ref('left'), world.ref('present')];
+  const left = world.ref('left');
+  const present = world.ref('present');
   const asker = runner(function* (ctx, log): Flow {
     for (const [gateway, attempt] of [
       [present, 7],

@@ -76,7 +76,8 @@ describe.each(table)('%s', (_name, make) => {
         const discipline = make();
         const state = discipline.init();
         const inside = new Set<number>();
-        let [now, tickets] = [0, 0];
+        let now = 0;
+        let tickets = 0;
         const take = (): void => {
           const { serve, drop } = discipline.next(state, now);
           for (const { ticket } of serve === undefined ? drop : [...drop, serve])

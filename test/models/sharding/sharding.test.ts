@@ -277,7 +277,8 @@ test('writes between the copy and the release are moved too', () => {
 
 test('messages of an earlier handover change nothing', () => {
   const { log, server } = tried(function* ({ servers: [s1, s2], service }, ctx, note) {
-    const [old, next] = [s1, s2] as [NodeRef<ShardProtocol>, NodeRef<ShardProtocol>];
+    const old = s1 as NodeRef<ShardProtocol>;
+    const next = s2 as NodeRef<ShardProtocol>;
     yield* ctx.call(service, 'move', { shard: 'a', to: 's2' });
     yield* ctx.sleep(s(1));
     yield* ctx.call(service, 'move', { shard: 'a', to: 's1' });

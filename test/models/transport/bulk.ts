@@ -84,7 +84,8 @@ export interface Pair {
  */
 export function pair(seed: string, roundTrip: number, loss: number, options: BulkOptions = {}): Pair {
   const world = new World({ seed });
-  const [from, to] = [world.ref<StreamProtocol>('a'), world.ref<StreamProtocol>('b')];
+  const from = world.ref<StreamProtocol>('a');
+  const to = world.ref<StreamProtocol>('b');
   world.links({ latency: constant(Math.floor(roundTrip / 2)), pairs: [{ from, to, loss }] });
   world.node(from, { actor: bulk(to, options) });
   world.node(to, { actor: bulk(undefined, options) });

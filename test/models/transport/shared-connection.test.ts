@@ -76,7 +76,8 @@ function lateShare(shares: boolean): { readonly late: number; readonly connectio
 }
 
 test('a loss delays all calls on a shared connection, but only one call with separate connections @slow', () => {
-  const [shared, apart] = [lateShare(true), lateShare(false)];
+  const shared = lateShare(true);
+  const apart = lateShare(false);
   expect([shared.connections, apart.connections]).toEqual([1, CALLS]);
   expect(shared.late).toBeGreaterThan(4 * apart.late);
   // The shared connection stays open for the next call. Separate connections close with their calls.

@@ -13,9 +13,12 @@ export function plain(reply) {
 }
 
 export function testServer(options) {
-  let [now, seed] = [1.9e15, 1];
+  let now = 1.9e15;
+  let seed = 1;
   let accept;
-  const [timers, gaps, waits] = [new Set(), [], []];
+  const timers = new Set();
+  const gaps = [];
+  const waits = [];
   const host = {
     require: () => ({ createServer: (_, listener) => ((accept = listener), { listen() {} }) }),
     wall: () => now,

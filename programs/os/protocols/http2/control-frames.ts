@@ -111,7 +111,8 @@ export function receiveAltsvc(session: Session, { id, payload }: Frame): void {
   if (session.options.isServer) return;
   const end = payload.length < 2 ? Infinity : 2 + payload.readUInt16BE(0);
   if (end > payload.length) return connectionError(session, CODE.frameSize);
-  const [origin, value] = [payload.toString('latin1', 2, end), payload.toString('latin1', end)];
+  const origin = payload.toString('latin1', 2, end);
+  const value = payload.toString('latin1', end);
   if ((id === 0) === (origin === '') || value === '') return session.listener.onInvalidFrame();
   if (id === 0 || session.streams.has(id)) session.listener.onAltsvc(id, origin, value);
 }

@@ -17,9 +17,13 @@ const outcomesOf = (experiment) => new Set(Array.from({ length: 200 }, (_, seed)
 
 /** Three nodes take turns at random to read two keys and to write unique values. */
 function historyOf(name, seed) {
-  const [kv, random, history] = [serviceOf(name, seed), new RandomStream(String(seed), 'test'), new History()];
+  const kv = serviceOf(name, seed);
+  const random = new RandomStream(String(seed), 'test');
+  const history = new History();
   for (let i = 0; i < 150; i++) {
-    const [src, key, isRead] = [random.pick(['a', 'b', 'c']), random.pick(['x', 'y']), random.chance(0.6)];
+    const src = random.pick(['a', 'b', 'c']);
+    const key = random.pick(['x', 'y']);
+    const isRead = random.chance(0.6);
     const id = history.invoke(src, i, isRead ? { f: 'read', key } : { f: 'write', key, input: i });
     history.complete(id, i, 'ok', isRead ? (kv.read(src, key) ?? null) : void kv.write(src, key, i));
   }
