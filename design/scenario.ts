@@ -3,7 +3,7 @@ import { Behaviour } from '../sim/base/behaviour.ts';
 import { warning, type Warning } from '../sim/base/warning.ts';
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
 import { buildAudits } from './audits/index.ts';
-import { asLegacy, asUpTo07 } from './core/legacy.ts';
+import { withBehaviour } from './core/legacy.ts';
 import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { fastFailoverOf } from './build/fast-failover.ts';
@@ -45,10 +45,8 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     recovery: false,
     ...(seed === undefined ? {} : { seed }),
     build({ world, params: given, duration }) {
-      const behaviour = 'behaviour' in world ? Number(world.behaviour) : Behaviour.current;
-      let effective = withParams(design, given);
-      if (behaviour <= Behaviour.v0_7) effective = asUpTo07(effective);
-      if (behaviour <= Behaviour.v0_6) effective = asLegacy(effective);
+      const behaviour = 'behaviour' in world ? (world.behaviour as Behaviour) : Behaviour.current;
+      const effective = withBehaviour(withParams(design, given), behaviour);
       world.links(networkOf(effective));
       const site = buildNodes(effective, { world, duration, custom, use: (models) => models });
       return { effective, site, ledger: buildLedger(site) };

@@ -1,6 +1,6 @@
 /** The HTTP load generator. It uses Node's own client on its machine. */
 import type * as Http from 'node:http';
-import { Behaviour } from '../sim/base/behaviour.ts';
+import { hasChange } from '../sim/base/behaviour.ts';
 import { checkOptions, ConfigError, type Invocation, type OptionFields } from '../sim/index.ts';
 import { checkHar, readRecording, recordedSettings, useRecording, type Recording } from './clients/har/recording.ts';
 import { byMethod, byStatus, type HttpAnswer, type HttpCall } from './clients/history/http-calls.ts';
@@ -159,7 +159,7 @@ function sessionLoad(options: HttpLoadOptions, client: ClientSettings): LoadGene
     return {
       driver(world, name) {
         if (recording !== undefined) useRecording(world, recording);
-        const isLegacy = world.behaviour <= Behaviour.v0_4;
+        const isLegacy = !hasChange(world.behaviour, 'exploration');
         const Usual = settings.explore && !isLegacy ? ExploringEngine : SessionEngine;
         const Engine = world.experiment === undefined ? Usual : ExperimentEngine;
         return new Engine(settings, schedule, world, name, folder);

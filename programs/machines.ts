@@ -1,5 +1,5 @@
 /** Adds a machine for each program to a scenario's world. */
-import { Behaviour } from '../sim/base/behaviour.ts';
+import { hasChange } from '../sim/base/behaviour.ts';
 import {
   checkOptions,
   ConfigError,
@@ -150,7 +150,7 @@ function addMachines(
   const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
   const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
   // Orrery 0.4.0 ran containers as plain machines, and its repros keep their verdicts.
-  const isPlain = layout.origin.isSetup === true || world.behaviour <= Behaviour.v0_4;
+  const isPlain = layout.origin.isSetup === true || !hasChange(world.behaviour, 'containers');
   const containers = new Containers(world, containersFrom(isPlain ? {} : (options.containers ?? {}), layout.machines));
   const plain = new Map(placed.map(({ name, program }) => [name, secretsOf(world).watching(program)]));
   const programs = Object.fromEntries(placed.map(({ name }) => [name, containers.programOf(name, plain)]));

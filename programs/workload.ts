@@ -1,6 +1,6 @@
 /** Builds the scenario of a ready-made workload around the user's adapter. */
 import { basename, resolve } from 'node:path';
-import { Behaviour } from '../sim/base/behaviour.ts';
+import { hasChange } from '../sim/base/behaviour.ts';
 import {
   ConfigError,
   defineScenario,
@@ -73,7 +73,7 @@ function programsOf(options: WorkloadOptions, plan: Plan, folder: string, world:
   const main = adapter + ENTRY;
   let last = 0;
   const contention = { hasTokens: false, hasOverrun: false, heldUntil: 0 };
-  const hasBursts = world.behaviour > Behaviour.v0_4;
+  const hasBursts = hasChange(world.behaviour, 'workloadBursts');
   const run = { plan, contention, hasBursts, now: () => world.now, unique: () => ++last };
   const programOf = (role: Role): ProgramOptions => {
     if (Object.hasOwn(options.machines, role.name))

@@ -13,12 +13,13 @@ import type { Micros } from '../sim/base/time.ts';
 import { NODE, PEER } from '../sim/faults/core/fault-step.ts';
 import { parseFault, type Fault } from '../sim/faults/core/fault.ts';
 import { schedule, type FaultSchedule } from '../sim/faults/core/schedule.ts';
+import { FAULT_TRAITS } from '../sim/faults/core/traits.ts';
 import { matcherOf } from '../sim/faults/inject/step-match.ts';
 import type { FaultStep } from '../sim/faults/kinds/step.ts';
 import { resolveLimits, type ResolvedLimits } from '../sim/faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../sim/faults/nemesis/profile.ts';
 import { possibleMoves, Reactor } from '../sim/faults/nemesis/reactor.ts';
-import { TAKES_DOWN, type Setting } from '../sim/faults/nemesis/targeted-arena.ts';
+import type { Setting } from '../sim/faults/nemesis/targeted-arena.ts';
 import { RandomStream } from '../sim/random/stream.ts';
 import { pilotRun } from '../sim/run/pilot.ts';
 import type { Scenario } from '../sim/run/scenario.ts';
@@ -116,7 +117,7 @@ function predecessorsIn({ faults, starts }: Observed): Map<NodeStep, Origin | un
   for (const fault of faults) {
     const step = starts.get(fault.id) as NodeStep;
     // The faults of one step have one target, and the first of them lasts longest.
-    if (!TAKES_DOWN.has(fault.kind) || !('node' in fault) || predecessors.has(step)) continue;
+    if (!FAULT_TRAITS[fault.kind].takesDown || !('node' in fault) || predecessors.has(step)) continue;
     const { role } = step.node.world.named(fault.node);
     // A fault that is ended to make room ends 1 µs after the step.
     const free = places.find((place) => place.role === role && place.end.at <= step.at + 1);

@@ -7,9 +7,9 @@ import { ms, type Micros } from '../sim/base/time.ts';
 import { NODE, PEER, sinceFault } from '../sim/faults/core/fault-step.ts';
 import type { Fault } from '../sim/faults/core/fault.ts';
 import { scheduleJson, targetsOf, type FaultSchedule } from '../sim/faults/core/schedule.ts';
+import { FAULT_TRAITS } from '../sim/faults/core/traits.ts';
 import type { FaultStep } from '../sim/faults/kinds/step.ts';
 import { allowsKinds } from '../sim/faults/nemesis/limits.ts';
-import { TAKES_DOWN } from '../sim/faults/nemesis/targeted-arena.ts';
 import type { NemesisOf } from '../sim/run/topology-of.ts';
 import { weakerThan } from '../sim/search/shrinking/weaken.ts';
 
@@ -49,7 +49,8 @@ function detached(fault: Fault, removed: readonly Fault[], times: Times): Fault 
     const other = others.find(({ id }) => id === sinceFault(since)?.id);
     if (other === undefined) return since;
     // A time could let the fault overlap with the one that the removed fault waited for, and exceed `maxConcurrentDown`.
-    const time = TAKES_DOWN.has(fault.kind) && TAKES_DOWN.has(other.kind) ? undefined : times.get(since);
+    const time =
+      FAULT_TRAITS[fault.kind].takesDown && FAULT_TRAITS[other.kind].takesDown ? undefined : times.get(since);
     if (time !== undefined || other.after === undefined) return time ?? other.at;
     return sinceFor(
       other.after.since ?? 0,

@@ -17,7 +17,7 @@ import { DEFAULT_SCOPE, splitScope, targetsOf } from '../../sim/slo/scoped-targe
 import { delayTargets, percentileName } from '../../sim/slo/slo-targets.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
 import { valueOf } from '../core/field.ts';
-import { isLegacy } from '../core/legacy.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 import { ASYNC } from '../framework/call-fields.ts';
 import { hasExpectedRejections } from '../framework/expected-rejections.ts';
 import {
@@ -210,7 +210,8 @@ function metricsCheck(scope: string, limits: readonly Objective[], { use }: Topo
 
 export function buildChecks({ checks, run }: Design, topology: Topology, ledger: RequestLedger): readonly Check[] {
   const disturbances = disturbancesOf(topology, run);
-  const subsystems = [...topology.components.values()].some(isLegacy) ? [] : subsystemsOf(topology);
+  const hasSubsystems = [...topology.components.values()].every((one) => isBuiltWith(one, 'subsystemChecks'));
+  const subsystems = hasSubsystems ? subsystemsOf(topology) : [];
   const reductions = reductionTimes(topology, run);
   const expectsRejections = hasExpectedRejections(topology);
   const routes = new Routes(topology.components);

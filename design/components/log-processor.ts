@@ -9,7 +9,7 @@ import { downstreamCalls } from '../framework/calls.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { processorOutputs } from '../observation/state-readers.ts';
 import { field, givenValue, isSet, valueOf } from '../core/field.ts';
-import { isLegacy } from '../core/legacy.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { ABSENT, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
@@ -257,9 +257,11 @@ export const LOG_PROCESSOR: ComponentType = {
     const hasCalls = component.calls.length > 0;
     const commit = commitOf(component);
     const node = asNode({
-      cpu: { servers: isLegacy(component) ? topicOf(log).length : valueOf(component, CORES) },
+      cpu: {
+        servers: !isBuiltWith(component, 'logProcessorMembers') ? topicOf(log).length : valueOf(component, CORES),
+      },
       actor: site.use({ logProcessor }).logProcessor({
-        ...(!isLegacy(component) && memberOptions(component, site)),
+        ...(isBuiltWith(component, 'logProcessorMembers') && memberOptions(component, site)),
         brokers: refsOf(site, `${log.name}.brokers`),
         coordinator: refOf(site, `${log.name}.groups`),
         group: component.name,

@@ -9,7 +9,7 @@ import { transactionCoordinator } from '../../models/log/transaction-coordinator
 import { noEffectIf, pathTo, problemIf, type Inconsistency } from '../framework/validation.ts';
 import { loggedMessages } from '../observation/state-readers.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
-import { isLegacy, isUpTo07 } from '../core/legacy.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 import { term } from '../core/terms.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
@@ -55,7 +55,11 @@ function clusterOf(log: Component, site: Site) {
   const brokers = refsOf(site, `${log.name}.brokers`);
   // A controller quorum has an odd size.
   const voters = brokers.slice(0, Math.min(MAX_VOTERS, brokers.length - 1 + (brokers.length % 2)));
-  return { brokers, partitions: [log, ...processors].flatMap(topicOf), ...(!isLegacy(log) && { voters }) };
+  return {
+    brokers,
+    partitions: [log, ...processors].flatMap(topicOf),
+    ...(isBuiltWith(log, 'logController') && { voters }),
+  };
 }
 
 function brokerOptions(log: Component, site: Site): Partial<LogBrokerOptions> {
@@ -74,7 +78,7 @@ function brokerOptions(log: Component, site: Site): Partial<LogBrokerOptions> {
 function racksOf(log: Component): readonly string[] | undefined {
   const level = regionsOf(log).length > 1 ? 'region' : 'zone';
   const racks = Array.from({ length: brokerCount(log) }, (_, i) => locationOf(log, i)[level] ?? '');
-  return isLegacy(log) || new Set(racks).size === 1 ? undefined : racks;
+  return !isBuiltWith(log, 'logController') || new Set(racks).size === 1 ? undefined : racks;
 }
 
 function validate(log: Component): readonly Inconsistency[] {
@@ -130,7 +134,8 @@ export const PARTITIONED_LOG: ComponentType = {
   presets: [KAFKA],
   validate,
   // The producer is a library in its callers, and the controller and the coordinators fail over with the brokers.
-  derive: (log) => (isLegacy(log) ? log.values : { ...log.values, ...hostedBy(`${log.name}.brokers`) }),
+  derive: (log) =>
+    !isBuiltWith(log, 'logController') ? log.values : { ...log.values, ...hostedBy(`${log.name}.brokers`) },
   buffers: true,
   consumers: 'to consume it, use `type: consumer group` with `source` and `calls`',
   partitions: topicOf,
@@ -162,7 +167,7 @@ export const PARTITIONED_LOG: ComponentType = {
           partitions: topicOf(log),
           ...defined({ acks: givenValue(log, ACKS) }),
           deliveryTimeout: valueOf(log, DELIVERY_TIMEOUT),
-          ...(!isLegacy(log) && { retries: valueOf(log, PRODUCER_RETRIES) ?? Infinity }),
+          ...(isBuiltWith(log, 'logController') && { retries: valueOf(log, PRODUCER_RETRIES) ?? Infinity }),
         }),
         log,
         site,
@@ -188,7 +193,7 @@ export const PARTITIONED_LOG: ComponentType = {
             replicationFactor: replicaCount(log),
             ...defined({ racks: racksOf(log) }),
             sessionTimeout: valueOf(log, BROKER_SESSION),
-            ...(log.preset === KAFKA.name && !isUpTo07(log) && { waitsForSession: true }),
+            ...(log.preset === KAFKA.name && isBuiltWith(log, 'brokerSessionWait') && { waitsForSession: true }),
             uncleanElection: valueOf(log, UNCLEAN_ELECTION),
             minInSync: valueOf(log, MIN_IN_SYNC) ?? Math.min(2, replicaCount(log)),
           }),

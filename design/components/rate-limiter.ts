@@ -15,7 +15,7 @@ import type { LimiterPolicy } from '../../models/limiter/policy.ts';
 import { tokenBucket } from '../../models/limiter/token-bucket.ts';
 import { admittedRate, type AdmittedRateOptions } from '../checks/admitted-rate.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isLegacy } from '../core/legacy.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { highestLimit, limitKeywords, limitText, steppedLimit } from '../core/rate-limits.ts';
 import { ABSENT, none } from '../core/special-values.ts';
@@ -119,11 +119,11 @@ const isAdjusted = (gate: Component): boolean =>
   valueOf(gate, RATE)?.later !== undefined || actionsOn(gate, SET_LIMIT).length > 0;
 
 export const limitsUsers = (component: Component): boolean =>
-  valueOf(component, PER) === 'user' && !isLegacy(component);
+  valueOf(component, PER) === 'user' && isBuiltWith(component, 'limitsPerUser');
 
 /** The nodes of the store are placed like the first instances, so it needs as many as it takes to reach their last location. */
 function storeSize(gate: Component): number {
-  if (isLegacy(gate)) return 1;
+  if (!isBuiltWith(gate, 'limitShares')) return 1;
   const length = Math.min(MAX_STORE_NODES, valueOf(gate, INSTANCES));
   const locations = Array.from({ length }, (_, i) => JSON.stringify(locationOf(gate, i)));
   return valueOf(gate, STORE_INSTANCES) ?? locations.findLastIndex((one, i) => locations.indexOf(one) === i) + 1;
@@ -133,7 +133,7 @@ function policyOf(gate: Component, site: Site): LimiterPolicy<unknown> {
   const use = site.use({ fixedWindow, leakingBucket, slidingWindowCounter, slidingWindowLog, tokenBucket });
   const { rate, per } = valueOf(gate, RATE);
   const burst = valueOf(gate, BURST);
-  const rounding = valueOf(gate, ROUNDING) === 'down' && !isLegacy(gate) ? 'down' : 'none';
+  const rounding = valueOf(gate, ROUNDING) === 'down' && isBuiltWith(gate, 'limitShares') ? 'down' : 'none';
   const policies = {
     'token bucket': () => use.tokenBucket({ rate, per, ...defined({ burst }) }),
     'leaky bucket': () => use.leakingBucket({ rate, per, ...defined({ queue: burst }) }),
@@ -147,7 +147,7 @@ function policyOf(gate: Component, site: Site): LimiterPolicy<unknown> {
 function keyOptionOf(gate: Component, { use }: Topology): Pick<AdmittedRateOptions, 'keyOf'> {
   const per = valueOf(gate, PER);
   if (per === undefined) return {};
-  return { keyOf: use({ requestKey }).requestKey(per === 'user' && isLegacy(gate) ? 'key' : per) };
+  return { keyOf: use({ requestKey }).requestKey(per === 'user' && !isBuiltWith(gate, 'limitsPerUser') ? 'key' : per) };
 }
 
 const changesOf = (gate: Component): readonly (readonly [at: Micros, limit: RateLimit])[] => [
@@ -158,7 +158,7 @@ const changesOf = (gate: Component): readonly (readonly [at: Micros, limit: Rate
 /** Returns the first limit. For a legacy design, the highest one applies to the whole run. */
 function ownLimit(gate: Component): AdmittedRateOptions['limit'] {
   const { later: _later, ...first } = valueOf(gate, RATE);
-  const all = isLegacy(gate) ? [first, ...changesOf(gate).map(([, limit]) => limit)] : [first];
+  const all = isBuiltWith(gate, 'limitChanges') ? [first] : [first, ...changesOf(gate).map(([, limit]) => limit)];
   const highest = all.reduce((a, b) => (b.rate / b.per > a.rate / a.per ? b : a));
   const burst = valueOf(gate, BURST) ?? Math.max(...all.map(({ rate }) => rate));
   // One request leaves a leaky bucket without waiting.
@@ -176,7 +176,7 @@ function limitCheck(subject: Subject): Check {
     ...(isShared(gate) && { shared: { store: refOrRefs(subject, `${gate.name}.store`) } }),
     ...(target === 'kept' &&
       isAdjusted(gate) &&
-      !isLegacy(gate) && { changes: changes.toSorted((a, b) => a.at - b.at) }),
+      isBuiltWith(gate, 'limitChanges') && { changes: changes.toSorted((a, b) => a.at - b.at) }),
     limit: target === 'kept' ? ownLimit(gate) : (target as RateLimit),
   });
 }

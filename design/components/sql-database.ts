@@ -5,7 +5,7 @@ import { transactionalStore } from '../../models/isolation/transactional-store.t
 import { REPLICA_CHECKS } from '../framework/replica-checks.ts';
 import { storedRows } from '../observation/state-readers.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
-import { isUpTo07 } from '../core/legacy.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 import { namedRecords, record } from '../core/record-types.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, type ValueType } from '../core/value-types.ts';
@@ -120,7 +120,7 @@ const blocksCommits = (database: Component): boolean =>
   database.preset === POSTGRES.name &&
   valueOf(database, REPLICAS)?.mode !== 'async' &&
   !asksForFailoverManager(database) &&
-  !isUpTo07(database);
+  isBuiltWith(database, 'synchronousStandbyBlocks');
 
 function isolatesUpdates(database: Component): boolean {
   const level = valueOf(database, ISOLATION);

@@ -1,27 +1,27 @@
 /** The repros of earlier releases build their designs as those releases did. */
+import { Behaviour, hasChange, type Change } from '../../sim/base/behaviour.ts';
 import type { ComponentDesign, Design } from './design.ts';
 
-const LEGACY = 'legacy';
-const UP_TO_0_7 = 'legacy 0.7';
+/** The key among a component's values. No field has this name. */
+const BEHAVIOUR = 'behaviour of release';
 
-/** Marks each component for `isUpTo07`. */
-export const asUpTo07 = (design: Design): Design => ({
-  ...design,
-  components: design.components.map((one) => ({ ...one, values: { ...one.values, [UP_TO_0_7]: true } })),
-});
+/** Marks each component with the behaviour of a run, and removes what that behaviour lacks. */
+export function withBehaviour(design: Design, behaviour: Behaviour): Design {
+  if (behaviour === Behaviour.current) return design;
+  const { faults, components } = design;
+  return {
+    ...design,
+    faults: hasChange(behaviour, 'designKills')
+      ? faults
+      : faults.map((fault) => (fault.kind === 'kill' ? { ...fault, kind: 'crash' } : fault)),
+    components: components.map(({ preset, ...component }) => ({
+      ...component,
+      ...(preset !== undefined && hasChange(behaviour, 'designPresets') && { preset }),
+      values: { ...component.values, [BEHAVIOUR]: behaviour },
+    })),
+  };
+}
 
-/** Returns whether a component must behave as in release 0.7.0, or in an earlier one. */
-export const isUpTo07 = ({ values }: Pick<ComponentDesign, 'values'>): boolean => values[UP_TO_0_7] === true;
-
-/** Removes the presets, marks each component for `isLegacy`, and reads `kill` as `crash`. */
-export const asLegacy = (design: Design): Design => ({
-  ...design,
-  faults: design.faults.map((fault) => (fault.kind === 'kill' ? { ...fault, kind: 'crash' } : fault)),
-  components: design.components.map(({ preset: _preset, ...component }) => ({
-    ...component,
-    values: { ...component.values, [LEGACY]: true },
-  })),
-});
-
-/** Returns whether a component must build the same nodes as in release 0.6.0. */
-export const isLegacy = ({ values }: Pick<ComponentDesign, 'values'>): boolean => values[LEGACY] === true;
+/** Returns whether a component is built with a change of behaviour. */
+export const isBuiltWith = ({ values }: Pick<ComponentDesign, 'values'>, change: Change): boolean =>
+  hasChange((values[BEHAVIOUR] as Behaviour | undefined) ?? Behaviour.current, change);

@@ -14,7 +14,7 @@ import { phaseOf } from '../../models/client/routing.ts';
 import { sum } from '../../sim/base/collections.ts';
 import { isRecord } from '../../sim/base/objects.ts';
 import { field, valueOf, type Field } from '../core/field.ts';
-import { isLegacy } from '../core/legacy.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 import { either, mapped } from '../core/record-types.ts';
 import { ABSENT, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
@@ -46,7 +46,7 @@ export const POLICY = field(
 
 function policyOf(balancer: Component): NonNullable<typeof POLICY.fallback> {
   const name = valueOf(balancer, POLICY);
-  if (!isLegacy(balancer)) return name;
+  if (isBuiltWith(balancer, 'distinctPolicies')) return name;
   if (name === 'ip hash') return 'hash by client';
   return name === 'peak ewma' ? 'least response time' : name;
 }
@@ -198,14 +198,16 @@ export function choiceOptions(
   });
   const callees = activeCallees(balancer).map((name) => site.components.get(name) as Component);
   const shares = new Map(valueOf(balancer, WEIGHTS));
+  // A weight belongs to a callee as a whole, so its instances divide it. Instances that an autoscaler adds bring more.
   const weights = callees.flatMap((one) =>
     refsOf(site, one.name).map(
       (_, _i, { length }) => (shares.get(one.name) ?? 1) / (isControlled(one) ? initialInstances(one) : length),
     ),
   );
   const lightest = Math.min(...weights);
+  // Slow start works by lowering a backend's weight, so it needs a policy that reads weights.
   const isWeighted = hasSlowStart || shares.size > 0;
-  const samplesByWeight = isWeighted && !isLegacy(balancer);
+  const samplesByWeight = isWeighted && isBuiltWith(balancer, 'weightedSampling');
   const policies = {
     'round robin': isWeighted ? use.smoothWeightedRoundRobin : use.roundRobin,
     'least connections': samplesByWeight ? () => use.leastConnections('weighted') : use.leastConnections,
@@ -217,9 +219,11 @@ export function choiceOptions(
     'hash by key': use.consistentHash,
     'hash by client': use.consistentHash,
   };
+  // A session that lives in one instance's memory is found only if its key always leads there, whatever the policy.
   const name = callees.some(hasLocalSessions) ? 'hash by key' : policyOf(balancer);
+  // Balancers that all start at the first backend would send their requests to the same one in step.
   const rotates = name === 'round robin' && weights.length > 1;
-  const nth = rotates && !isLegacy(balancer) ? earlierInstances(balancer, site) + index : 0;
+  const nth = rotates && isBuiltWith(balancer, 'balancerPhases') ? earlierInstances(balancer, site) + index : 0;
   const pools = valueOf(balancer, ROUTES)?.map(([endpoint, names]) => [
     endpoint,
     [...new Set(names)].filter((one) => !isDrained(balancer, one)).flatMap((one) => refsOf(site, one)),
@@ -230,6 +234,7 @@ export function choiceOptions(
     ...(name === 'ip hash' && { keyOf: use.requestKey('user') }),
     ...(name === 'hash by key' && { keyOf: use.requestKey() }),
     ...(name === 'hash by client' && { keyOf: use.requestKey('client') }),
+    // The lightest backend gets weight 1, so that the others read as multiples of it.
     ...(shares.size > 0 && { weights: weights.map((weight) => weight / lightest) }),
     ...(pools && { pools: Object.fromEntries(pools), poolOf: use.requestKey('endpoint'), fallback: 'others' }),
   };

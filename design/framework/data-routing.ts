@@ -6,7 +6,7 @@ import { nextAddress } from '../../models/resilience/next-address.ts';
 import type { Policy } from '../../models/resilience/policy.ts';
 import type { CallDesign } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
-import { isLegacy } from '../core/legacy.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 import { cacheTierOf } from './cache-calls.ts';
 import { PREFER, ROUTING } from './call-fields.ts';
 import type { Component } from './component-type.ts';
@@ -21,7 +21,8 @@ import { refsOf, type Site } from './site.ts';
 export function hasRoutingPolicy(call: CallDesign, site: Site): boolean {
   const callee = site.components.get(call.to) as Component;
   if (callee.type.spreadsKeys === true) return refsOf(site, call.to).length > 1;
-  if (callee.type.isLeaderless === true) return !isLegacy(callee) && refsOf(site, call.to).length > 1;
+  if (callee.type.isLeaderless === true)
+    return isBuiltWith(callee, 'leaderlessRouting') && refsOf(site, call.to).length > 1;
   if (!isSet(callee, REPLICAS)) return false;
   return (
     (valueOf(call, CALL_READ_FROM) ?? 'primary') !== 'primary' ||

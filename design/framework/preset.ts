@@ -1,7 +1,7 @@
 /** A preset is a product's name that selects a component type together with that product's defaults. */
 import type { ComponentDesign, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
-import { isUpTo07 } from '../core/legacy.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 
 export interface PresetValue {
   /** A field of the type, or of the components that consume it. */
@@ -39,7 +39,7 @@ export function defaultsFor({ values }: Preset, component: ComponentDesign): Val
   const applied = values
     .filter(({ unless }) => unless === undefined || !isOn(unless, component))
     .filter(({ when }) => when === undefined || isOn(when, component))
-    .filter(({ isSince08 }) => !(isSince08 && isUpTo07(component)));
+    .filter(({ isSince08 }) => !(isSince08 && !isBuiltWith(component, 'laterPresetSettings')));
   return Object.fromEntries(
     applied.map(({ field, text }) => [field.key, field.keywords?.[text] ?? field.type.parse(text)]),
   );

@@ -14,7 +14,7 @@ import { assertAccounted, assertFinished } from './invariants.ts';
 import { itemsOf, type Item, type ItemState, type Tally } from './items.ts';
 import { Progress, type Timeline } from './progress.ts';
 import { Recorder } from './recorder.ts';
-import { Settlement } from './settlement.ts';
+import { requireFullHistory, Settlement } from './settlement.ts';
 import { TableHistory } from './table-history.ts';
 import { withPendingFlushes } from './unflushed-writes.ts';
 
@@ -150,9 +150,8 @@ export class RunLedger {
     return this.failed.warnings();
   }
 
-  /** Long runs discard finished requests. If this run has, reading its operations repeats it with all of them. */
   requireFullHistory(): void {
-    void this.view.operations;
+    requireFullHistory(this.view);
   }
 
   private follow(): () => boolean {

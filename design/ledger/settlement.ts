@@ -153,3 +153,8 @@ export class Settlement {
     }
   }
 }
+
+/** Long runs discard finished requests. If this run has, reading its operations repeats it with all of them. */
+export function requireFullHistory(view: RunView): void {
+  void view.operations;
+}

@@ -6,6 +6,7 @@ import { parseDuration, s, type Micros, type RunView } from '../../sim/index.ts'
 import type { Account, TableHolding } from './account.ts';
 import type { Entry } from './entry.ts';
 import { writesOf, type Held, type HeldKeyReader } from './holdings.ts';
+import { requireFullHistory } from './settlement.ts';
 
 /** The time that a flush may take before its writes are overdue. */
 const FLUSH_TIME = s(1);
@@ -20,8 +21,8 @@ function flushedUntil(
 ): ReadonlyMap<string, Micros> {
   const dirty = [...(view.state<DirtyState>(node)?.dirty.keys() ?? [])];
   if (dirty.length === 0) return new Map();
-  // This repeats a run that has dropped its history, in which the ledger forgets writes once they are acknowledged.
-  void view.operations;
+  // Otherwise the ledger may have forgotten writes once they were acknowledged.
+  requireFullHistory(view);
   const values = new Map(stored.flatMap((rows) => [...(rows(view) ?? [])]));
   return new Map(
     dirty.map((key) => {

@@ -75,12 +75,14 @@ export function repeatedExchanges(
   const groups = new Map<string, number[]>();
   for (const event of events.between(0, relevance.focus.last + 1)) {
     const ends = [events.node(event), events.peer(event)];
+    // A response repeats only because its request does, so requests and timeouts stand for an exchange.
     const isAttempt = events.kind(event) === 'deliver' ? !events.isResponse(event) : events.kind(event) === 'timeout';
     if (!isAttempt || analysis.frequencies.isLate(event) || !ends.some((node) => watched.has(node)) || !canShow(event))
       continue;
     if (events.at(event) < faultAt) usual.add(outcomeOf(events, event));
     else if (events.at(event) >= since) appendTo(groups, ends.join() + outcomeOf(events, event), event);
   }
+  // A loop that ended in the first half of the wait cannot be the reason why the run was still stuck at its end.
   const middle = (since + events.at(relevance.focus.last)) / 2;
   const loops = [...groups.values()]
     .filter((group) => group.length >= LEAST_REPEATS && events.at(group.at(-1) as number) > middle)
@@ -90,6 +92,8 @@ export function repeatedExchanges(
       remark: 'this exchange repeats',
     }));
   const isIdle = (event: number): boolean => events.changesOf(event).length === 0;
+  // An exchange that began with the fault weighs 2, and one that changes no state 1. Two watched ends count four times as
+  // much as one. A usual exchange that changes state is ordinary work, and gets rank 0.
   const rank = ({ event }: Choice): number =>
     (2 * Number(!usual.has(outcomeOf(events, event))) + Number(isIdle(event))) *
     [events.node(event), events.peer(event)].filter((node) => watched.has(node)).length ** 2;

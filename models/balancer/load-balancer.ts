@@ -16,7 +16,7 @@
  * A crash loses all state: health data, counts, sessions and in-flight requests. For redundancy, give clients two load
  * balancers (active-active) or use a virtual IP address (active-passive, see vrrp.ts).
  */
-import { Behaviour } from '../../sim/base/behaviour.ts';
+import { hasChange } from '../../sim/base/behaviour.ts';
 import {
   CallError,
   ConfigError,
@@ -238,7 +238,8 @@ class BalancerBehaviour<P, S> {
         if (isFinal) throw error;
         request.tried.push(chosen);
         request.error = error;
-        const retryOn = ctx.behaviour <= Behaviour.v0_4 && this.retryOn === 'read errors' ? 'errors' : this.retryOn;
+        const retryOn =
+          !hasChange(ctx.behaviour, 'balancerSparesWrites') && this.retryOn === 'read errors' ? 'errors' : this.retryOn;
         if (!isRetriedOn(retryOn, error, payload) || !this.mayRetry(request, message, error, ctx)) throw error;
       }
     }

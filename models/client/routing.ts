@@ -1,5 +1,5 @@
 /** Client-side selection among several targets. */
-import { Behaviour } from '../../sim/base/behaviour.ts';
+import { hasChange } from '../../sim/base/behaviour.ts';
 import { CallError, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
 import type { CallScope } from '../resilience/policy.ts';
 import { targetedCall, type TargetedCall } from '../resilience/targeted-call.ts';
@@ -29,7 +29,7 @@ type Caller = Pick<Context, 'self' | 'behaviour'>;
 
 /** Returns the position of a node among the instances of its component: 2 for `api.3`, and 0 for `api`. */
 export function instanceIndex({ self, behaviour }: Caller): number {
-  const suffix = behaviour <= Behaviour.v0_6 ? null : /\.([1-9]\d*)$/.exec(self.id);
+  const suffix = !hasChange(behaviour, 'staggeredInstances') ? null : /\.([1-9]\d*)$/.exec(self.id);
   return suffix === null ? 0 : Number(suffix[1]) - 1;
 }
 

@@ -30,7 +30,7 @@ import { copyOf, defineModel, ms, reject, type Actor, type Flow, type Micros } f
 import type { ClockName } from '../base/clock-option.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
-import { Behaviour } from '../../sim/base/behaviour.ts';
+import { hasChange } from '../../sim/base/behaviour.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { signalBefore } from '../base/wait-for-signal.ts';
 import { deadLetter, forwardDeadLetters } from './dead-letters.ts';
@@ -271,7 +271,8 @@ function measureLength(state: QueueState, capacity: number, ctx: QueueContext): 
  */
 function wakeConsumers(ctx: QueueContext): void {
   const index = indexOf(ctx.self);
-  if (ctx.behaviour <= Behaviour.v0_6 || ctx.clock.monotonic <= index.overlapsUntil) return ctx.signal(ARRIVED);
+  if (!hasChange(ctx.behaviour, 'selectiveWakeUps') || ctx.clock.monotonic <= index.overlapsUntil)
+    return ctx.signal(ARRIVED);
   ctx.signalWhile(ARRIVED, () => {
     const { ready, broken } = ctx.state;
     return broken || index.firstFree(ready) < ready.length;

@@ -1,5 +1,5 @@
 /** The checks that apply to all programs. They read the machines when the run has ended, and so never change it. */
-import { Behaviour } from '../../sim/base/behaviour.ts';
+import { hasChange } from '../../sim/base/behaviour.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
 import {
   DEFAULT_CHECKS,
@@ -138,7 +138,7 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
         };
         const isJudged = hasSessions(run) && [...cluster.running.values()].every(({ gap }) => gap === undefined);
         // A repro of 0.3.0 or earlier keeps its verdicts.
-        const isDefault = !(hasOwnChecks || world.behaviour <= Behaviour.v0_3);
+        const isDefault = !(hasOwnChecks || !hasChange(world.behaviour, 'defaultChecksFail'));
         const verdicts = new Map(
           [...CHECKS, ...(isJudged ? SESSION_CHECKS : [])].map((one) => [one.option, evaluate(run, one, isDefault)]),
         );

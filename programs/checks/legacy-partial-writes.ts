@@ -2,7 +2,7 @@
  * The check for partial writes of Orrery 0.4.0, which runs only so that its repros keep their verdicts. In all other runs,
  * experiments check them. It finds failed requests that have committed only some of the usual writes of their route.
  */
-import { Behaviour } from '../../sim/base/behaviour.ts';
+import { hasChange } from '../../sim/base/behaviour.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
 import { isServerFailure, sessionLogsOf, succeeded, type Exchange } from '../clients/sessions/exchange.ts';
@@ -267,7 +267,7 @@ class PartialWrites {
 }
 
 export function findLegacyPartialWrites(run: EndedRun): Finding {
-  if (run.world.behaviour > Behaviour.v0_4) return undefined;
+  if (hasChange(run.world.behaviour, 'partialWriteExperiments')) return undefined;
   const search = new PartialWrites(run);
   const failures = search.exchanges.filter(
     (one) => search.usual.get(routeOf(one))?.size && one.error !== 'ECONNREFUSED' && search.hasFailed(one),

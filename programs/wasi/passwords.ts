@@ -1,5 +1,5 @@
 /** The calls with which Go's bcrypt and argon2 use the host's cached hashes. They decline unusual input. */
-import { Behaviour } from '../../sim/base/behaviour.ts';
+import { hasChange } from '../../sim/base/behaviour.ts';
 import { nextSalt, passwordHash } from '../os/passwords/hashing.ts';
 import { ERRNO } from './abi.ts';
 import type { Call, WasiContext } from './descriptor.ts';
@@ -12,7 +12,7 @@ const NONE = new Uint8Array();
 type Range = [number, number];
 
 export function passwordCalls({ memory, machine }: WasiContext): Readonly<Record<string, Call>> {
-  const isLegacy = machine.settings.behaviour <= Behaviour.v0_3;
+  const isLegacy = !hasChange(machine.settings.behaviour, 'wasmPasswordHashes');
   const read = (...range: Range): Uint8Array => new Uint8Array(memory.range(...range));
   const write = (name: string, result: Buffer, ...range: Range): number => {
     const salts =

@@ -1,5 +1,5 @@
 /** Behaviour that a real service allows but seldom shows. It is sampled from the seed, so searches find it and repros repeat it. */
-import { Behaviour } from '../../sim/base/behaviour.ts';
+import { hasChange } from '../../sim/base/behaviour.ts';
 import { ConfigError, type World } from '../../sim/internal.ts';
 import type { ServerHost, ServiceHost } from '../../programs/hosting/host.ts';
 
@@ -14,4 +14,4 @@ export const isExperiment = (host: ServerHost): boolean =>
   ((host as Partial<ServiceHost>).thread?.machine.run as World | undefined)?.experiment !== undefined;
 
 export const sampleRare = (host: ServerHost, probability: number): boolean =>
-  host.behaviour > Behaviour.v0_3 && probability > 0 && !isExperiment(host) && host.random() < probability;
+  hasChange(host.behaviour, 'rareResponses') && probability > 0 && !isExperiment(host) && host.random() < probability;

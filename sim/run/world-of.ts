@@ -1,5 +1,5 @@
 /** Creates the empty world of a run. */
-import { Behaviour, legacyFlagsOf } from '../base/behaviour.ts';
+import { Behaviour, hasChange, legacyFlagsOf } from '../base/behaviour.ts';
 import { ConfigError } from '../base/errors.ts';
 import { conditionsOf } from '../base/run-seed.ts';
 import type { Check } from '../check/core/check.ts';
@@ -17,7 +17,7 @@ type Options = Omit<WorldOptions, 'trace' | 'maxPending'> & { readonly streams?:
  * `declared` are the scenario's own checks. Those that a run evaluates depend on its faults, and the timing must not.
  */
 export function varyTiming(world: World, { noise }: Options, declared: readonly Check[]): void {
-  if (!world.conditions.variesTiming || noise === 'nominal' || world.behaviour <= Behaviour.v0_4) return;
+  if (!world.conditions.variesTiming || noise === 'nominal' || !hasChange(world.behaviour, 'variedTiming')) return;
   const hasPrograms = world.nodes.some(({ actor }) => actor.spec.process?.closeConnection !== undefined);
   if (hasPrograms && declared.every(({ kind }) => kind !== 'slo'))
     world.network.variedTiming = new VariedTiming(world.seed);

@@ -1,5 +1,5 @@
 /** The API of an actor: its own node, and messaging. A handler cannot reach any other part of the engine. */
-import { Behaviour } from '../base/behaviour.ts';
+import { hasChange, type Behaviour } from '../base/behaviour.ts';
 import { SimulationError } from '../base/errors.ts';
 import { parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { Invocation } from '../history/history.ts';
@@ -111,7 +111,8 @@ export class Context<S = unknown> {
    * @internal
    */
   chanceFor(subject: string | undefined, p: number): boolean {
-    if (subject === undefined || p === 0 || p === 1 || this.behaviour <= Behaviour.v0_4) return this.random.chance(p);
+    if (subject === undefined || p === 0 || p === 1 || !hasChange(this.behaviour, 'stableRetrySamples'))
+      return this.random.chance(p);
     return this.#world.samples.first(subject, this.random.next()) < p;
   }
 

@@ -1,5 +1,5 @@
 /** The event loop of a directed run, in which a director chooses each next event. */
-import { Behaviour } from '../base/behaviour.ts';
+import { hasChange } from '../base/behaviour.ts';
 import { SimulationError } from '../base/errors.ts';
 import { instantText, type Micros } from '../base/time.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
@@ -193,7 +193,7 @@ export class DirectedRun implements Position {
     const { all } = this.pending;
     let overdue = all.filter(({ due }) => due < world.now);
     // Timers and streams keep their order, so the events that are due exactly now move behind the overdue ones.
-    if (overdue.length > 0 && world.behaviour > Behaviour.v0_6)
+    if (overdue.length > 0 && hasChange(world.behaviour, 'overdueEventOrder'))
       overdue = all.filter(({ due }) => due <= world.now).sort((x, y) => x.due - y.due);
     for (const event of overdue) {
       world.queue.take(event.handle, world.now);

@@ -1,5 +1,5 @@
 /** Keeps a stream in order when a pause or a clog releases its segments. */
-import { Behaviour } from '../base/behaviour.ts';
+import { hasChange } from '../base/behaviour.ts';
 import type { EventHandle, EventQueue } from '../kernel/event-queue.ts';
 import { EventKind } from './event-kind.ts';
 import type { Link } from './link.ts';
@@ -17,7 +17,7 @@ interface Segment {
  */
 export function restoreSendOrder(receiver: Node, senders: readonly number[]): void {
   const { queue, nodes, now, behaviour } = receiver.world;
-  if (behaviour <= Behaviour.v0_6) return;
+  if (!hasChange(behaviour, 'releasedSegmentOrder')) return;
   const streams = new Map<number, { readonly link: Link; readonly due: Segment[] }>();
   for (const sender of senders) {
     const link = nodes[sender]?.links.get(receiver.index);

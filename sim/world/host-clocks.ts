@@ -1,5 +1,5 @@
 /** The host's clocks, which show virtual time during a run. */
-import { hasFullHost } from '../base/behaviour.ts';
+import { hasChange } from '../base/behaviour.ts';
 import { withUtcMark } from '../base/local-time.ts';
 import { callingStub, type HostFunction, type Owner, type Replacement, type Substitute } from './host-functions.ts';
 import type { SimulatedHost } from './simulated-host.ts';
@@ -29,7 +29,7 @@ const hrtime: Substitute = (host, args, original) => {
  * leaves every difference exact.
  */
 const performanceNow: Substitute = (host) =>
-  host.monotonic / 1_000 || (hasFullHost(host.world.behaviour) ? Number.MIN_VALUE : 0);
+  host.monotonic / 1_000 || (hasChange(host.world.behaviour, 'positivePerformanceNow') ? Number.MIN_VALUE : 0);
 
 const inUtc = (text: string): string => withUtcMark(text) ?? text;
 

@@ -1,5 +1,5 @@
 /** The host's sources of randomness, which follow the seed during a run. */
-import { hasFullHost } from '../base/behaviour.ts';
+import { hasChange } from '../base/behaviour.ts';
 import type { RandomStream } from '../random/stream.ts';
 import { callingStub, type Owner, type Replacement, type Substitute } from './host-functions.ts';
 import { startTimer } from './host-timers.ts';
@@ -33,7 +33,7 @@ const randomInt: Substitute = ({ random, world }, args, original) => {
   original(...args);
   const [min, max] = (args[1] === undefined ? [0, args[0]] : args) as [number, number];
   const range = max - min;
-  return min + (hasFullHost(world.behaviour) ? below(random, range) : Math.floor(random.next() * range));
+  return min + (hasChange(world.behaviour, 'randomLowBits') ? below(random, range) : Math.floor(random.next() * range));
 };
 
 const randomFillSync: Substitute = (host, args, original) => filled(host, original(...args), args[1], args[2]);
@@ -59,7 +59,8 @@ const randomUUID = seeded('crypto.randomUUID', ({ random }) =>
 
 /** Returns a number with 52 random bits, as V8 does. */
 const fraction: Substitute = (host) =>
-  host.random.next() + (hasFullHost(host.world.behaviour) ? (host.lowBits.uint32() >>> 12) * 2 ** -52 : 0);
+  host.random.next() +
+  (hasChange(host.world.behaviour, 'randomLowBits') ? (host.lowBits.uint32() >>> 12) * 2 ** -52 : 0);
 
 const fill: Substitute = (host, args, original, self) => filled(host, Reflect.apply(original, self, args));
 

@@ -1,5 +1,5 @@
 /** The host's functions that take a callback. A node's timers run in the simulation, and other callbacks are noted. */
-import { hasFullHost } from '../base/behaviour.ts';
+import { hasChange } from '../base/behaviour.ts';
 import { isObject } from '../base/objects.ts';
 import { standIns } from '../base/stand-ins.ts';
 import { ms, type Micros } from '../base/time.ts';
@@ -34,7 +34,7 @@ export function startTimer(host: SimulatedHost, kind: TimerKind, [callback, ...r
     if (context === undefined) Reflect.apply(callback, this, rest);
     else context.runInAsyncScope(callback, this, ...rest);
   });
-  if (hasFullHost(host.world.behaviour)) return timer;
+  if (hasChange(host.world.behaviour, 'hostTimers')) return timer;
   host.dropped.note(`${kind}()`, AS_BEFORE);
   return timer.close();
 }

@@ -11,7 +11,7 @@
  * - *delay* (slow, jitter): new messages take longer. Messages in flight are unaffected.
  * - *loss, duplicate, reorder, bandwidth*: only new messages are affected.
  */
-import { Behaviour } from '../base/behaviour.ts';
+import { hasChange } from '../base/behaviour.ts';
 import type { Micros } from '../base/time.ts';
 import type { Sampler } from '../random/sampler.ts';
 import { KeyedRandom } from '../random/keyed-random.ts';
@@ -176,7 +176,7 @@ export class Link {
    */
   hasLaterSegmentInFlight(): boolean {
     const { now, behaviour } = this.from.world;
-    if (behaviour <= Behaviour.v0_6) return false;
+    if (!hasChange(behaviour, 'backlogWaitsForSegments')) return false;
     return this.lastDelivery >= now && this.lastIndex > (this.backlog[0] as Envelope).index;
   }
 

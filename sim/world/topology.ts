@@ -5,7 +5,7 @@
  * those for the specific pair. The default latencies are typical of current data centres: a median of 250 µs within a
  * zone, 800 µs between zones and 40 ms between regions, each log-normal with a light tail.
  */
-import { Behaviour } from '../base/behaviour.ts';
+import { hasChange, type Behaviour } from '../base/behaviour.ts';
 import { ConfigError } from '../base/errors.ts';
 import { numberWithin } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -187,7 +187,7 @@ export class Topology {
     checkNetwork(options);
     const earlier = this.options;
     this.options = { ...earlier, ...options };
-    if (this.behaviour > Behaviour.v0_6) {
+    if (hasChange(this.behaviour, 'mergedNetworkOptions')) {
       const betweenZones = { ...earlier.betweenZones, ...options.betweenZones };
       const betweenRegions = { ...earlier.betweenRegions, ...options.betweenRegions };
       this.options = { ...this.options, betweenZones, betweenRegions };
@@ -257,6 +257,6 @@ export class Topology {
     const entries = this.regions.flatMap(
       (list) => list.find(({ between: [x, y] }) => (x === from && y === to) || (y === from && x === to)) ?? [],
     );
-    return this.behaviour <= Behaviour.v0_6 ? entries[0] : Object.assign({}, ...entries);
+    return !hasChange(this.behaviour, 'mergedNetworkOptions') ? entries[0] : Object.assign({}, ...entries);
   }
 }

@@ -11,15 +11,19 @@ import { isAbout } from '../../sim/search/known/known-finding.ts';
 import { classifyViolation } from '../../sim/search/trials/violation-kind.ts';
 import { FRESH, toyChecks } from '../check/raft-toy.ts';
 import { Stage } from '../check/stage.ts';
+import { isProduct } from '../tidy/layers.ts';
 import { parseModule } from '../tidy/module.ts';
+import { sourcePaths } from '../tidy/source-tree.ts';
 import { walk } from '../tidy/syntax.ts';
-import { literalText, missing, released, releasedEntries } from './surface.ts';
+import { literalText, released, releasedEntries } from './surface.ts';
 
-// No set of runs has every title, kind and code, so this reads the source. If one moves to another file, move its entry.
-test.each(releasedEntries('finding-texts.json', '0.5.0'))('%s keeps the texts of findings', (path, texts) => {
-  const current = [];
-  walk(parseModule(path, readFileSync(path, 'utf8')).program, (node) => current.push(literalText(node)));
-  expect(missing(texts, current)).toEqual([]);
+// No set of runs has every title, kind and code, so this reads the source. A text may be in any file.
+test('the source keeps the texts of findings @slow', () => {
+  const current = new Set();
+  for (const path of sourcePaths('.').filter(isProduct))
+    walk(parseModule(path, readFileSync(path, 'utf8')).program, (node) => current.add(literalText(node)));
+  const texts = releasedEntries('finding-texts.json', '0.5.0').flatMap(([, ofFile]) => ofFile);
+  expect(texts.filter((text) => !current.has(text))).toEqual([]);
 });
 
 const nodes = ['a', 'b', 'c'].map((id) => ({ id, role: 'server', zone: id === 'b' ? 'z2' : 'z1', region: 'region-1' }));

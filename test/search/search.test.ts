@@ -28,7 +28,7 @@ import {
 import canary from '../../scenarios/canary.ts';
 import leaseDriftDesigns from '../../scenarios/lease-drift.ts';
 import lostMessageDesigns from '../../scenarios/lost-message.ts';
-import { familyOf } from '../../sim/search/trials/families.ts';
+import { familyOf } from '../../sim/faults/core/traits.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
 import { BOTH_DOWN, pair } from './toy-designs.ts';
 import { designOf } from '../support/design.ts';

@@ -8,7 +8,7 @@ import { FOLDERS } from './layers.ts';
 const PROGRAMS = /^test\/compatibility\/[^/]+\//;
 
 /** Every TypeScript file of the product and of its tests, sorted by path. */
-export function readSourceTree(root: string): readonly SourceModule[] {
+export function sourcePaths(root: string): string[] {
   return [...FOLDERS, 'test']
     .filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) =>
@@ -17,6 +17,8 @@ export function readSourceTree(root: string): readonly SourceModule[] {
     .filter((path) => path.endsWith('.ts') && !path.includes('node_modules'))
     .map((path) => path.replaceAll('\\', '/'))
     .filter((path) => !PROGRAMS.test(path))
-    .sort()
-    .map((path) => parseModule(path, readFileSync(join(root, path), 'utf8')));
+    .sort();
 }
+
+export const readSourceTree = (root: string): readonly SourceModule[] =>
+  sourcePaths(root).map((path) => parseModule(path, readFileSync(join(root, path), 'utf8')));

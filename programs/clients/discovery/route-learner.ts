@@ -1,5 +1,5 @@
 /** Corrects the fields of one operation after each of its requests, until one has succeeded. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange, type Behaviour, type Change } from '../../../sim/base/behaviour.ts';
 import type { ApiOperation } from '../openapi/api.ts';
 import { mailDomainIn } from '../openapi/errors/mail-domain.ts';
 import { asFields } from '../openapi/schema.ts';
@@ -52,24 +52,24 @@ const followMailDomain = (_: RouteState, { isLogin, response, sent }: Failure): 
 
 interface Rule {
   readonly decide: (state: RouteState, failure: Failure) => Decision;
-  /** The repros of this release and of earlier ones run without the rule. */
-  readonly after?: Behaviour;
+  /** Repros from before this change run without the rule. */
+  readonly since?: Change;
 }
 
 /** The first rule with a decision handles a failure. Undoing comes before facts, and facts come before trials. */
 const RULES: readonly Rule[] = [
-  { decide: ignoreRateLimit, after: Behaviour.v0_6 },
-  { decide: undoUselessValue, after: Behaviour.v0_6 },
-  { decide: undoHarmfulGuess, after: Behaviour.v0_6 },
-  { decide: useDeclaredPathValues, after: Behaviour.v0_6 },
+  { decide: ignoreRateLimit, since: 'routeLearningRules' },
+  { decide: undoUselessValue, since: 'routeLearningRules' },
+  { decide: undoHarmfulGuess, since: 'routeLearningRules' },
+  { decide: useDeclaredPathValues, since: 'routeLearningRules' },
   { decide: useObservation },
-  { decide: tryComparedPathValue, after: Behaviour.v0_6 },
+  { decide: tryComparedPathValue, since: 'routeLearningRules' },
   { decide: useSeededRow },
   { decide: followErrorMessage },
-  { decide: followMailDomain, after: Behaviour.v0_6 },
-  { decide: tryNamedValue, after: Behaviour.v0_6 },
+  { decide: followMailDomain, since: 'routeLearningRules' },
+  { decide: tryNamedValue, since: 'routeLearningRules' },
   { decide: tryAnotherType },
-  { decide: tryReadValue, after: Behaviour.v0_6 },
+  { decide: tryReadValue, since: 'routeLearningRules' },
 ];
 
 /** A handler may accept a request without any field, but that would test little. Returns whether to send a fuller one. */
@@ -134,10 +134,11 @@ export class RouteLearner {
   }
 
   private learnFailure(evidence: Evidence): boolean {
-    if (this.behaviour > Behaviour.v0_6) preferValidatedLists(evidence);
+    if (hasChange(this.behaviour, 'routeLearningRules')) preferValidatedLists(evidence);
     const failure = this.failureOf(evidence);
-    for (const { decide, after = 0 } of RULES) {
-      const decision = this.behaviour > after ? decide(this.state, failure) : undefined;
+    for (const { decide, since } of RULES) {
+      const decision =
+        since === undefined || hasChange(this.behaviour, since) ? decide(this.state, failure) : undefined;
       if (decision === undefined) continue;
       this.state.apply(failure);
       return decision === 'repeat';
@@ -155,7 +156,8 @@ export class RouteLearner {
 
   /** Error handlers turn an exception into status 400 or 500. */
   private startControl({ status, observation }: Failure): boolean {
-    if (this.behaviour <= Behaviour.v0_6 || this.hasRunControl || observation.routes === undefined) return false;
+    if (!hasChange(this.behaviour, 'controlRequests') || this.hasRunControl || observation.routes === undefined)
+      return false;
     if (status === 400 || status === 500) this.doubtedStatus = status;
     return this.needsControl;
   }

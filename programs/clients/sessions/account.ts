@@ -1,5 +1,5 @@
 /** Signs up, confirms the address, logs in and ends a session, with the operations that the document has for that. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { Micros } from '../../../sim/index.ts';
 import type { ApiOperation, Fields } from '../openapi/api.ts';
 import { normalise } from '../openapi/names.ts';
@@ -223,7 +223,9 @@ export class Account {
     });
     // A guard against CSRF may check only the requests that have a cookie.
     const isGuarded =
-      exchange?.status === 403 && /origin/i.test(exchange.body) && shared.world.behaviour > Behaviour.v0_6;
+      exchange?.status === 403 &&
+      /origin/i.test(exchange.body) &&
+      hasChange(shared.world.behaviour, 'originGuardRetry');
     if (exchange !== undefined && !isNewBrowser && (isAlreadyLoggedIn(exchange) || isGuarded)) {
       const restore = credentials.clearCookies();
       const isIn = yield* this.logIn(true);
@@ -319,7 +321,7 @@ export class Account {
       return this.sendRepaired(role, operation, kept, role === 'signUp' ? MAX_REPAIRS : 1);
     };
     const isEntry = role === 'signUp' || role === 'login';
-    if (!isEntry || proven.has(role) || world.behaviour <= Behaviour.v0_5) return sendWithout([]);
+    if (!isEntry || proven.has(role) || !hasChange(world.behaviour, 'accountFieldTrials')) return sendWithout([]);
     // A login, or a sign-up with a fixed name, is usually rejected because of the account.
     const isNewAccount = role === 'signUp' && !['email', 'username'].some((name) => name in settings.values);
     return omittingOptionalFields(this.session, operation, isNewAccount, sendWithout);

@@ -1,5 +1,5 @@
 /** Runs the users of `httpLoad`: it waits for the service, finds its document, runs sessions, and starts the audit. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { KeyedRandom, type Context, type Micros, type World } from '../../../sim/internal.ts';
 import { EXPERIMENTS, type ExperimentReport } from '../../../sim/world/experiment.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
@@ -98,13 +98,14 @@ export class SessionEngine implements LoadDriver {
     yield* this.awaitService(target);
     const get = (path: string): Task<Reply> => this.probe(urlOn(target, path));
     if (shared.api === undefined && settings.openapi !== false) {
-      const further =
-        world.behaviour <= Behaviour.v0_4 ? [] : [...settings.documentPaths, ...(settings.explore ? RARE_PATHS : [])];
+      const further = !hasChange(world.behaviour, 'moreDocumentPaths')
+        ? []
+        : [...settings.documentPaths, ...(settings.explore ? RARE_PATHS : [])];
       const found = yield* documentOnService(settings.openapi, target, get, further);
       if (typeof found === 'string') shared.problem = found;
       else [shared.api, shared.document] = found;
     }
-    const api = shared.api && world.behaviour <= Behaviour.v0_4 ? withoutStyles(shared.api) : shared.api;
+    const api = shared.api && !hasChange(world.behaviour, 'parameterStyles') ? withoutStyles(shared.api) : shared.api;
     if (api !== undefined) {
       const allowed = api.operations.filter((one) => !isExcluded(one, settings.exclude, api.basePath));
       const reads = allowed.filter(
@@ -265,7 +266,7 @@ export function* open(session: Session): Task<Account | undefined> {
   if (session.logInAgain === undefined) return account;
   log.loggedIn.add(session.id);
   const { username, email } = session.identity;
-  if (session.user !== undefined && world.behaviour > Behaviour.v0_5)
+  if (session.user !== undefined && hasChange(world.behaviour, 'callerEntity'))
     session.user.pool.caller = { ...newEntity('user', { username, email }), origin: 'self' };
   return account;
 }

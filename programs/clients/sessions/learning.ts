@@ -1,5 +1,5 @@
 /** Connects the sessions of a load with the discovery of its routes and fields. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { warning, type Warning } from '../../../sim/base/warning.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
 import { withDiscovered } from '../discovery/discovered-api.ts';
@@ -21,7 +21,7 @@ export function discoveryFor({ world, settings }: Shared): Discovery | undefined
     ? experiment.stage !== 'survey' || 'sequences' in experiment.plan
     : typeof sequences === 'object';
   const isWanted = settings.explore ? settings.openapi !== false : settings.openapi === true;
-  return isWanted && !isGiven && behaviour > Behaviour.v0_5 ? new Discovery(world) : undefined;
+  return isWanted && !isGiven && hasChange(behaviour, 'discovery') ? new Discovery(world) : undefined;
 }
 
 /** Adds the routes that this run has observed, or those that came with its requests. */

@@ -1,5 +1,5 @@
 /** One user's identity, credentials and captured values, and the requests that carry them. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { KeyedRandom, type Micros } from '../../../sim/index.ts';
 import { mailTo, type MailMessage } from '../../os/base/mailbox.ts';
 import { neverArrived, type Ending } from '../../os/base/recorder.ts';
@@ -182,7 +182,7 @@ export class Session {
     shared.log.exchanges.push(exchange);
     const headers = this.authorise(request, url, sending);
     const learn = watchRequest(shared, this.user, request.source, exchange);
-    const fetch = world.behaviour > Behaviour.v0_7 ? 'fetchAsBrowser' : 'fetch';
+    const fetch = hasChange(world.behaviour, 'browserOrigin') ? 'fetchAsBrowser' : 'fetch';
     Object.assign(exchange, yield* transport[fetch](url, { method, headers, body }, exchange), { end: world.now });
     transport.complete(operation, ...endingOf(exchange, sending));
     this.observe(exchange, request.source);
@@ -207,7 +207,7 @@ export class Session {
     if (token !== undefined) values.set('token', token);
     const own = request.source?.operation.security ?? [];
     const schemes = own.length > 0 ? own : (shared.api?.security ?? []);
-    if (shared.world.behaviour > Behaviour.v0_4) {
+    if (hasChange(shared.world.behaviour, 'cookieKeys')) {
       const keys = keyCookies(schemes, values, credentials, token);
       const cookie = mergeCookies(stored['cookie'], keys, request.headers['cookie']);
       if (cookie !== '') headers['cookie'] = cookie;

@@ -1,5 +1,5 @@
 /** The rules that correct a sign-up from its response. They need no observation, so they apply to any program. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { statementLogs } from '../../os/base/logged-statement.ts';
 import { mailDomainIn, mailDomainRequiredBy } from '../openapi/errors/mail-domain.ts';
 import { succeeded, type Exchange } from './exchange.ts';
@@ -57,5 +57,5 @@ function dropClientRegistration({ shared }: Session, { request, body }: Exchange
 
 /** Returns whether the sign-up should start again. */
 export const correctSignUp = (session: Session, exchange: Exchange): boolean =>
-  session.shared.world.behaviour > Behaviour.v0_6 &&
+  hasChange(session.shared.world.behaviour, 'signUpCorrections') &&
   (dropClientRegistration(session, exchange) || adoptMailDomain(session, exchange));

@@ -1,5 +1,5 @@
 /** Recognises a resource in steps: `POST /notes` captures `id`, and a later step is `GET /notes/{{id}}`. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { World } from '../../../sim/internal.ts';
 import type { Api, ApiResource } from '../openapi/api.ts';
 import { matchRoute, routesOf } from '../openapi/routes.ts';
@@ -13,7 +13,7 @@ type WorldVersion = Pick<World, 'behaviour'>;
 const operations = new WeakMap<HttpRequestStep, GraphqlOperation | undefined>();
 
 export function graphqlOf(step: HttpRequestStep, world?: WorldVersion): GraphqlOperation | undefined {
-  if (world !== undefined && world.behaviour <= Behaviour.v0_4) return undefined;
+  if (world !== undefined && !hasChange(world.behaviour, 'graphqlSteps')) return undefined;
   if (!operations.has(step)) operations.set(step, graphqlOperationIn(step.request, step.body ?? step.form));
   return operations.get(step);
 }

@@ -1,5 +1,5 @@
 /** Reports which operations the sessions reached, why the others failed, and what would help. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
 import { truncate } from '../../../sim/base/text.ts';
 import { warning } from '../../../sim/base/warning.ts';
@@ -217,7 +217,8 @@ function whyUnserved(shared: Shared, advice: () => readonly string[]): SetUpProb
   const lacksLogin = !shared.hasLoggedIn && (settings.loginSteps?.length || accountNeedsLogin(shared));
   // A service without a known operation, such as a worker, need not keep the load on the others from a verdict.
   const isExcused =
-    world.behaviour <= Behaviour.v0_4 || loads.get(world)?.some(({ working }) => working.size > 0) === true;
+    !hasChange(world.behaviour, 'unreachedServices') ||
+    loads.get(world)?.some(({ working }) => working.size > 0) === true;
   // A schedule replays only a few sequences, so it may have nothing that could succeed on this service.
   const isIdle = shared.isReplaying || (isBlind(shared) && log.exchanges.some(({ status = 500 }) => status < 500));
   const isServed = shared.working.size > 0 || (isExcused && isIdle);
@@ -235,7 +236,7 @@ function whyUnserved(shared: Shared, advice: () => readonly string[]): SetUpProb
 function whyNoWrite(shared: Shared): SetUpProblems['onlyErrors'] {
   const { settings, world } = shared;
   const hasWritten = (one: Shared): boolean => [...writeRoutesOf(one)].some((route) => one.working.has(route));
-  if (world.behaviour <= Behaviour.v0_4 || loads.get(world)?.some(hasWritten) === true) return undefined;
+  if (!hasChange(world.behaviour, 'unreachedWrites') || loads.get(world)?.some(hasWritten) === true) return undefined;
   // Any fault may be the cause, so only a run without one is undecided. The others are not evaluated.
   const problem = { component: (settings.targets[0] as URL).hostname, since: world.now };
   const [usual] = routesOf(shared)

@@ -1,5 +1,5 @@
 /** Decides which routes are the application's writes. A run in which none of them succeeded has tested little. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { isExcluded } from '../openapi/exclude.ts';
 import { snakeCase } from '../openapi/names.ts';
 import { isWrite } from './exchange.ts';
@@ -37,7 +37,9 @@ export function writeRoutesOf({ api, settings, log, auth, world, discovered }: S
   const withPassword = routesIn(steps.filter((step) => placeholdersIn(step).includes('password')));
   // A search sends each operation and sees its effect, so only listed steps and other runs depend on names.
   const isSearch =
-    world.behaviour > Behaviour.v0_6 && settings.explore && (world.sequences ?? world.experiment) !== undefined;
+    hasChange(world.behaviour, 'observedWrites') &&
+    settings.explore &&
+    (world.sequences ?? world.experiment) !== undefined;
   const isObserved = (route: string): boolean =>
     isSearch && !ofAccounts.has(route) && operations.some((one) => one.route === route);
   const own = [...new Set(others)].filter(

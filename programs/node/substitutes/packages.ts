@@ -2,7 +2,7 @@
  * Connects packages to the substitutes for their addons. Only the code that loads the binary is rewritten, so the
  * installed version keeps its own interface, defaults and errors. An `alias` wins, because these files then never load.
  */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { packageOf } from '../runtime/culprit.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { argon2Addon, argon2Options, rustArgon2Addon } from './argon2.ts';
@@ -117,7 +117,7 @@ const PRISMA: Substitute = { files: /\/runtime\/library\.m?js$/, rewrite: rewrit
 export function withSubstitute(thread: Thread, file: string, text: string): string {
   const name = packageOf(file) ?? '';
   const substitute = SUBSTITUTES.get(name) ?? PRISMA;
-  if (!substitute.files.test(file) || thread.machine.settings.behaviour <= Behaviour.v0_3) return text;
+  if (!substitute.files.test(file) || !hasChange(thread.machine.settings.behaviour, 'packageSubstitutes')) return text;
   const key = `orrery.substitute:${encodeURIComponent(file)}`;
   const rewritten = substitute.rewrite(text, `process[Symbol.for("${key}")]`);
   if (rewritten === text) return text;

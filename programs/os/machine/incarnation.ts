@@ -2,7 +2,7 @@
  * Connects a machine to its node, from one boot to the next crash. Segments are ordinary messages, the event loop is
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { warning } from '../../../sim/base/warning.ts';
 import type { Context, NodeRef, Op, Signal, SimulationGap, World, SetUpProblems } from '../../../sim/internal.ts';
 import type { Storage } from '../files/storage.ts';
@@ -45,7 +45,7 @@ const LINES = 30;
 const MAX_REFUSAL_WARNINGS = 3;
 
 const poolTimingOf = (world: ProgramWorld['world'], machine: string): PoolTiming | undefined =>
-  world.behaviour <= Behaviour.v0_4 ? undefined : new PoolTiming(world, machine);
+  !hasChange(world.behaviour, 'threadPoolTiming') ? undefined : new PoolTiming(world, machine);
 
 export class Incarnation implements Host {
   readonly name: string;
@@ -101,7 +101,7 @@ export class Incarnation implements Host {
     this.runtime = cluster.runtime;
     this.run = cluster.world;
     this.settings = cluster.settings;
-    this.keepsCompiledLines = cluster.world.behaviour <= Behaviour.v0_2;
+    this.keepsCompiledLines = !hasChange(cluster.world.behaviour, 'sourceMappedStacks');
     const { addresses, nodes, programs } = cluster;
     this.addresses = addresses;
     this.address = addresses[this.name] as string;
@@ -133,8 +133,8 @@ export class Incarnation implements Host {
       disk: ctx.disk,
       paths: new Map(),
       foundDamage: (path, isTorn) => this.observer?.foundDamage(path, isTorn),
-      legacyErrors: cluster.settings.behaviour <= Behaviour.v0_3,
-      writesBack: cluster.world.behaviour > Behaviour.v0_2,
+      legacyErrors: !hasChange(cluster.settings.behaviour, 'fileErrors'),
+      writesBack: hasChange(cluster.world.behaviour, 'pageWriteBack'),
       wait: (op, done) => this.wait(op, done),
       block: (op, done) => this.block(op, done),
     };
@@ -202,7 +202,7 @@ export class Incarnation implements Host {
    * affected: if the peer had accepted it, the peer resets it after the handshake.
    */
   resetConnections(state: ProgramState, isAffected: (peer: string) => boolean): number {
-    if (this.cluster.world.behaviour <= Behaviour.v0_2) return 0;
+    if (!hasChange(this.cluster.world.behaviour, 'programConnectionResets')) return 0;
     const { network } = this.machine;
     const affected = [...network.tcp.connections].filter(
       ({ isLocal, isConnecting, peer }) => !isLocal && !isConnecting && isAffected(network.nameOf(peer) as string),
@@ -355,7 +355,7 @@ export class Incarnation implements Host {
   /** An operation that shrinking has removed stays pending, so a top-level `await` of it does not end the process. */
   get endsWhenIdle(): boolean {
     const isWaiting = this.sessions.hasWithheld && this.machine.process?.isEvaluating === true;
-    return !isWaiting && this.cluster.world.behaviour > Behaviour.v0_2;
+    return !isWaiting && hasChange(this.cluster.world.behaviour, 'processEndsWhenIdle');
   }
   lookupFailed(name: string): void {
     this.unknownHosts.lookedUp(name, this.now());
@@ -384,7 +384,7 @@ export class Incarnation implements Host {
     const signal = this.arriving;
     const reason = process?.isEvaluating === true ? exitReason(code) : '';
     // A repro of 0.2.0 keeps its verdict.
-    if (signal === undefined && this.cluster.world.behaviour > Behaviour.v0_2) this.gap ??= this.gapOfExit(code);
+    if (signal === undefined && hasChange(this.cluster.world.behaviour, 'exitGaps')) this.gap ??= this.gapOfExit(code);
     // A server is expected to run until a signal stops it.
     const isUnexpected = signal === undefined && (code !== 0 || (this.hasListened && !this.wasSignalled && !isIgnored));
     this.out(() => {

@@ -5,7 +5,7 @@
  * The simulation drives it. `start`, `receive` and `wake` return when no immediate work is left, and `due` is the time
  * of the next wake-up.
  */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { World } from '../../../sim/internal.ts';
 import { Files } from '../files/disk.ts';
 import type { Segment } from '../network/segment.ts';
@@ -93,7 +93,7 @@ export class Machine implements Platform {
   /** No two machines share a process id, because programs derive unique ids and seeds from it. */
   private nextPid(): number {
     const { name, addresses, settings } = this.host;
-    const names = settings.behaviour <= Behaviour.v0_3 ? [name] : Object.keys(addresses);
+    const names = !hasChange(settings.behaviour, 'uniqueProcessIds') ? [name] : Object.keys(addresses);
     return this.process === undefined ? FIRST_PID + names.indexOf(name) : this.process.pid + names.length;
   }
 

@@ -1,5 +1,5 @@
 /** The WASI preview 1 host of one process. It links the program's imports, and runs it whenever it can continue. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { TimeoutState, Wait } from '../../os/base/timeout.ts';
 import type { Files } from '../../os/files/disk.ts';
 import { Errno } from '../../os/files/errno.ts';
@@ -86,7 +86,7 @@ export class System implements WasiContext {
     ({ machine: this.machine, network: this.network, loop: this.loop, program: this.program } = owner);
     this.binary = binary;
     this.clock = new Clock(owner.machine, binary.suspension === 'go');
-    this.pacer = new Pacer(owner.machine.settings.behaviour <= Behaviour.v0_3);
+    this.pacer = new Pacer(!hasChange(owner.machine.settings.behaviour, 'wasmPacing'));
     this.signals = new Signals(binary.suspension === 'go');
     this.stdin = new InputPipe(owner.program.hasInput === true);
     this.descriptors.add(this.stdin);
@@ -196,7 +196,7 @@ export class System implements WasiContext {
     const { owner, clock, pacer } = this;
     const devices = { print: (fd: 1 | 2, text: string) => owner.write(fd, text), random: () => owner.machine.random() };
     const fs = new FileSystem(this, owner.files, devices, this.binary.suspension !== 'none');
-    const isLegacy = owner.machine.settings.behaviour <= Behaviour.v0_3;
+    const isLegacy = !hasChange(owner.machine.settings.behaviour, 'wasmHostCalls');
     const observer = this.observe();
     const wasi = {
       ...environmentCalls(this, owner.program),

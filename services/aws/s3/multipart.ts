@@ -1,5 +1,5 @@
 /** Multipart uploads. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { AwsError, md5, type ApiResponse } from '../http/api.ts';
 import { elementsAt, textAt, type XmlElement } from '../http/xml.ts';
 import { checksumField, checksumFields, checksumHeaders, checksumOf, type Checksum } from './checksums.ts';
@@ -118,7 +118,7 @@ export function completeUpload(request: S3Request, bucket: Bucket): ApiResponse 
   const upload = uploadOf(request, bucket);
   const parts = chosenParts(upload, elementsAt(documentOf(request.body), 'Part'));
   const body = Buffer.concat(parts.map((part) => part.body));
-  const isStrict = request.env.host.behaviour > Behaviour.v0_3;
+  const isStrict = hasChange(request.env.host.behaviour, 's3MultipartChecks');
   if (isStrict && Number(request.headers['x-amz-mp-object-size'] ?? body.length) !== body.length)
     throw s3Error('InvalidRequest', `The provided 'x-amz-mp-object-size' does not match the size ${body.length}.`);
   const digests = Buffer.from(parts.map(({ etag }) => unquoted(etag)).join(''), 'hex');

@@ -1,5 +1,5 @@
 /** The operations that write, copy, tag and delete objects. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { plural } from '../../../sim/base/text.ts';
 import { AwsError, type ApiResponse, type HeaderValues } from '../http/api.ts';
 import { elementsAt, textAt, type XmlFields } from '../http/xml.ts';
@@ -32,7 +32,9 @@ export function create(request: S3Request, bucket: Bucket, event: string, data: 
   checkKey(request.key);
   const checksum =
     data.checksum ??
-    (request.env.host.behaviour <= Behaviour.v0_3 ? undefined : computedChecksum(DEFAULT_CHECKSUM, data.body));
+    (!hasChange(request.env.host.behaviour, 's3DefaultChecksum')
+      ? undefined
+      : computedChecksum(DEFAULT_CHECKSUM, data.body));
   return changed(
     request,
     bucket,

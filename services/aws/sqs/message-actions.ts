@@ -1,6 +1,6 @@
 /** The actions that send, receive and delete messages. */
 import { createHash } from 'node:crypto';
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { truncate } from '../../../sim/base/text.ts';
 import { isExperiment } from '../../base/rare.ts';
 import { ACCOUNT, AwsError, md5, SECOND } from '../http/api.ts';
@@ -23,7 +23,7 @@ export const shortBody = (body: string): string => truncate(body, 80);
 
 /** Sequence numbers increase, but are not consecutive. The gaps follow from the ids of the messages. */
 function sequenceNumberOf({ sequence, id }: Message, { host }: SqsRequest['env']): string {
-  if (host.behaviour <= Behaviour.v0_4) return sequence;
+  if (!hasChange(host.behaviour, 'sqsSequenceGaps')) return sequence;
   const spread = (BigInt(sequence.slice(1)) << 17n) + BigInt(`0x${id.slice(0, 4)}`);
   return `18${String(spread).padStart(18, '0')}`;
 }
@@ -276,10 +276,13 @@ const batch =
   (input, request) => {
     const queue = queueOf(input, request);
     const entries = entriesIn(input);
-    checkBatch(entries, act === send && request.env.host.behaviour > Behaviour.v0_3 ? entrySizeOf : bodySizeOf);
+    checkBatch(
+      entries,
+      act === send && hasChange(request.env.host.behaviour, 'sqsBatchSize') ? entrySizeOf : bodySizeOf,
+    );
     const Successful: XmlFields[] = [];
     const Failed: XmlFields[] = [];
-    const failsRest = queue.isFifo && request.env.host.behaviour <= Behaviour.v0_4;
+    const failsRest = queue.isFifo && !hasChange(request.env.host.behaviour, 'sqsIndependentEntries');
     let hasFailed = false;
     for (const entry of entries) {
       const Id = entry['Id'] as string;

@@ -1,5 +1,5 @@
 /** Routes the requests of group members and admin clients to their coordinators. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../cluster/metadata.ts';
 import type { Group } from '../coordinators/group.ts';
 import type { ErrorName } from '../protocol/errors.ts';
@@ -20,7 +20,7 @@ async function findCoordinator(key: string, keyType: number, { broker, coordinat
   if (!broker.topics.has(topic)) {
     // Kafka does not wait for the topic, so the first request finds no coordinator.
     const creation = autoCreate(broker, topic);
-    if (broker.scheduler.host.behaviour <= Behaviour.v0_3) await creation;
+    if (!hasChange(broker.scheduler.host.behaviour, 'kafkaLateCoordinator')) await creation;
   }
   const id = coordinators.leaderOf(topic, coordinators.indexOf(topic, key));
   const address = broker.cluster.settings.brokers[id - 1];

@@ -1,5 +1,5 @@
 /** One incarnation of a broker: its copy of the metadata, its replicas, and its links to the controller and its peers. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { CallError } from '../../../sim/index.ts';
 import type { ServerHost } from '../../../programs/hosting/host.ts';
 import { NO_METADATA, type Cluster } from '../cluster/cluster.ts';
@@ -115,7 +115,8 @@ export class Broker implements PartitionOwner, ReplicationMethods {
 
   /** Returns undefined until the broker has a block of ids. The first call requests one from the controller. */
   newProducerId(): number | undefined {
-    if (this.hasProducerIds || this.scheduler.host.behaviour <= Behaviour.v0_3) return this.cluster.nextProducerId++;
+    if (this.hasProducerIds || !hasChange(this.scheduler.host.behaviour, 'kafkaProducerIdBlocks'))
+      return this.cluster.nextProducerId++;
     void this.controller
       .call('allocateProducerIds', {}, PEER_TIMEOUT)
       .then((block) => (this.hasProducerIds ||= block !== undefined));

@@ -2,7 +2,7 @@
  * The transactions of one partition of `__transaction_state`, while this broker leads it (KIP-98). The coordinator
  * commits its decision to that log, and then writes a marker to each partition. A successor finishes what it has begun.
  */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { Request, Response } from '../protocol/apis.ts';
 import type { Marker, ProducerIdentity } from '../protocol/batch.ts';
 import type { ErrorName } from '../protocol/errors.ts';
@@ -71,7 +71,7 @@ export class TransactionShard {
     if (timeoutMs <= 0 || timeoutMs > MAX_TIMEOUT_MS) return { error: 'INVALID_TRANSACTION_TIMEOUT' };
     const known = this.entries.get(transactionalId);
     if (known?.state === 'Prepare') return { error: 'CONCURRENT_TRANSACTIONS' };
-    const isLegacy = this.journal.scheduler.host.behaviour <= Behaviour.v0_4;
+    const isLegacy = !hasChange(this.journal.scheduler.host.behaviour, 'kafkaEpochFencing');
     if (known !== undefined && request.producerId >= 0) {
       const isStale = ![known.producerEpoch, known.renewedEpoch].includes(renewedEpoch);
       if (request.producerId !== known.producerId || (isStale && (known.state !== 'Ongoing' || isLegacy)))
@@ -157,7 +157,11 @@ export class TransactionShard {
       this.timeouts.set(transactionalId, cancel);
     };
     const left = Math.min(timeoutMs, startedAtMs + timeoutMs - journal.scheduler.wallMs) * MILLISECOND;
-    expireAfter(journal.scheduler.host.behaviour <= Behaviour.v0_4 ? left : this.untilSweepAfter(Math.max(0, left)));
+    expireAfter(
+      !hasChange(journal.scheduler.host.behaviour, 'kafkaTransactionSweep')
+        ? left
+        : this.untilSweepAfter(Math.max(0, left)),
+    );
   }
 
   /** A broker looks for expired transactions periodically from its start. Until then, their producers can still commit. */

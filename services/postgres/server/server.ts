@@ -3,7 +3,7 @@ import type * as Net from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { commitHolders } from '../../../programs/calls/commit-holders.ts';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { acceptTls } from '../../base/accept-tls.ts';
 import { ADMIN } from '../cluster/configuration.ts';
 import type { LockWait, Login, BackendStep } from '../engine/engine.ts';
@@ -76,7 +76,7 @@ export class Server implements Postmaster<Session>, Listener {
         this.event(() => this.#shutDown()),
       );
     this.event(() => {
-      const isImmediate = database.memberOf(host) === undefined || host.behaviour <= Behaviour.v0_3;
+      const isImmediate = database.memberOf(host) === undefined || !hasChange(host.behaviour, 'postgresStartUpTime');
       const delay = database.restart === 'shutdown' ? START_UP.clean : START_UP.recovery;
       database.boot(host);
       if (database.config.kind === 'pglite')
@@ -280,7 +280,7 @@ export class Server implements Postmaster<Session>, Listener {
     const session = new Session(
       this,
       socket,
-      this.#isStandby ? standbyLogin(login, this.host.behaviour <= Behaviour.v0_4) : login,
+      this.#isStandby ? standbyLogin(login, !hasChange(this.host.behaviour, 'postgresStandbyLogin')) : login,
     );
     this.database.memberOf(this.host).backends.add(session.pid);
     this.sessions.set(session.pid, session);

@@ -5,7 +5,7 @@
 import type * as Fs from 'node:fs';
 import { deviceOf, type Storage } from '../../../programs/os/files/storage.ts';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { Member } from './database.ts';
 
 const FILE = '/tmp/pg_wal';
@@ -13,7 +13,7 @@ const RECORD = 'c';
 
 /** In a repro of 0.3.0, a full disk fails the WAL instead of the tables. */
 export const isOutOfSpace = ({ behaviour, ctx }: ServiceHost): boolean =>
-  behaviour > Behaviour.v0_3 && deviceOf({ disk: ctx.disk } as Storage).isFull();
+  hasChange(behaviour, 'postgresFullDisk') && deviceOf({ disk: ctx.disk } as Storage).isFull();
 
 export class Wal {
   readonly #fs: typeof Fs;

@@ -1,5 +1,5 @@
 /** A server's snapshots and AOF: recovery at the start, save points, and the commands that control them. */
-import { Behaviour } from '../../../sim/base/behaviour.ts';
+import { hasChange } from '../../../sim/base/behaviour.ts';
 import { involves } from '../core/admission.ts';
 import { NO_KEYS, type CommandTable, type Handler } from '../core/command.ts';
 import type { RedisServer } from '../core/server.ts';
@@ -88,7 +88,9 @@ export class Persistence {
     const { position, length } = load(server, text);
     this.saved = server.stats.changes;
     const isStrict =
-      file === AOF && !server.config.isOn('aof-load-truncated') && server.host.behaviour > Behaviour.v0_3;
+      file === AOF &&
+      !server.config.isOn('aof-load-truncated') &&
+      hasChange(server.host.behaviour, 'redisTruncatedAof');
     if (length < text.length && isStrict) {
       server.host.log(`Unexpected end of file reading the append only file ${AOF}, and aof-load-truncated is off`);
       this.setup.exit(1);

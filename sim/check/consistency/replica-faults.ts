@@ -13,6 +13,7 @@ import type { Fault } from '../../faults/core/fault.ts';
 import { disturbedLinks } from '../../faults/core/reach.ts';
 import { overAt } from '../../faults/core/schedule.ts';
 import { targetsOf } from '../../faults/core/targets.ts';
+import { FAULT_TRAITS } from '../../faults/core/traits.ts';
 import type { RunView } from '../core/check.ts';
 
 /** The nodes that have exchanged messages in a run, in either direction. */
@@ -60,9 +61,6 @@ interface Period {
 
 type Disturbs = (a: string, b: string) => boolean;
 
-/** Replicas must converge although these faults last, because they delay no message and no timer. */
-export const HARMLESS: readonly Fault['kind'][] = ['clock-offset', 'ntp-loss', 'duplicate'];
-
 /** The faults of a finished run that concern one group of replicas. */
 export class ReplicaFaults {
   /** The temporary faults, and the start of each permanent one. */
@@ -83,7 +81,7 @@ export class ReplicaFaults {
       if (!members.some((a) => members.some((b) => (a !== b || members.length === 1) && disturbs(a, b)))) continue;
       const healedAt = fault === undefined ? until : overAt(fault);
       this.periods.push({ at, until: healedAt ?? at });
-      if (healedAt === undefined && !HARMLESS.some((kind) => kind === fault?.kind))
+      if (healedAt === undefined && !(fault && FAULT_TRAITS[fault.kind].allowsConvergence))
         this.permanent.push({ at, disturbs });
     }
   }

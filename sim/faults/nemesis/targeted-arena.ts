@@ -2,6 +2,7 @@
 import type { Micros } from '../../base/time.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import type { Fault } from '../core/fault.ts';
+import { FAULT_TRAITS } from '../core/traits.ts';
 import { Arena, type Window } from './arena.ts';
 import type { FaultFamily } from './family.ts';
 import { idsOf } from './generator.ts';
@@ -33,18 +34,6 @@ export interface Situation {
   readonly room: number;
 }
 
-/** The kinds of fault that count against `maxConcurrentDown`. */
-export const TAKES_DOWN = new Set<Fault['kind']>([
-  ...(['crash', 'kill', 'terminate', 'failover', 'pause', 'wipe', 'destroy'] as const),
-  ...(['disk-full', 'fsync-fail', 'lost-writes'] as const),
-]);
-
-/** The kinds of fault that may end early. The others have a restart or a crash that depends on their end. */
-export const SHORTENS = new Set<Fault['kind']>([
-  ...(['crash', 'kill', 'pause'] as const),
-  ...(['isolate', 'partition', 'partition-one-way', 'clog', 'loss'] as const),
-]);
-
 /** Samples a length, so that each order of magnitude is equally likely. */
 export function logUniform(random: RandomStream, least: Micros, most: Micros): Micros {
   const bounds = [least];
@@ -56,7 +45,8 @@ export function logUniform(random: RandomStream, least: Micros, most: Micros): M
 /** Returns the faults that may end right after `now`. */
 export const mayEnd = (faults: readonly Fault[], now: Micros, { minDuration }: ResolvedLimits): Fault[] =>
   faults.filter(
-    ({ kind, at, for: length = 0 }) => SHORTENS.has(kind) && at + minDuration <= now && now + 1 < at + length,
+    ({ kind, at, for: length = 0 }) =>
+      FAULT_TRAITS[kind].canEndEarly && at + minDuration <= now && now + 1 < at + length,
   );
 
 export class TargetedArena extends Arena {
@@ -119,7 +109,8 @@ export class TargetedArena extends Arena {
     const nodeOf = (fault: Fault): string => (fault as { readonly node: string }).node;
     const ofRole = new Set(idsOf(this.nodes.filter((one) => one.role === role)));
     const down = faults.filter(
-      (fault) => TAKES_DOWN.has(fault.kind) && ofRole.has(nodeOf(fault)) && now <= fault.at + (fault.for ?? Infinity),
+      (fault) =>
+        FAULT_TRAITS[fault.kind].takesDown && ofRole.has(nodeOf(fault)) && now <= fault.at + (fault.for ?? Infinity),
     );
     if (down.some((fault) => nodeOf(fault) === id)) return false;
     const excess =

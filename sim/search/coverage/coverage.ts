@@ -10,7 +10,7 @@ import { parseSchedule, type FaultSchedule } from '../../faults/core/schedule.ts
 import { FAULT_FAMILIES, type FaultFamily } from '../../faults/nemesis/family.ts';
 import type { RunResult } from '../../run/result.ts';
 import { mergeCalls, type CallCoverage } from './call-coverage.ts';
-import { effectOf, familyOf } from '../trials/families.ts';
+import { effectOf, familyOf } from '../../faults/core/traits.ts';
 import { faultTimesOf, mergeFaultTimes, type FaultTimes } from './fault-times.ts';
 import { addCounts, sortedCounts, type Counts, type CountTree } from './merge.ts';
 import type { SessionSummary } from '../../run/session-summary.ts';

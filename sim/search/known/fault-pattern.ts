@@ -7,7 +7,7 @@ import { hint } from '../../base/nearest.ts';
 import { FAULT_KINDS, type Fault, type FaultKind } from '../../faults/core/fault.ts';
 import type { FaultSchedule } from '../../faults/core/schedule.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
-import { effectOf, familyOf } from '../trials/families.ts';
+import { FAULT_TRAITS, effectOf, familyOf } from '../../faults/core/traits.ts';
 import { commonEnds, faultTargets, groupOf, groupsOf, linksOf, type FaultTarget } from '../trials/fault-places.ts';
 import { affectedNodes } from '../trials/signature.ts';
 
@@ -22,7 +22,6 @@ export interface FaultPattern {
 export const ANY_FAULT = 'any fault';
 const ANY_DELAY = 'any delay';
 const KINDS: readonly string[] = [...FAULT_KINDS, ANY_FAULT, ANY_DELAY];
-const DELAYS: readonly FaultKind[] = ['pause', 'slow', 'link-delay', 'reorder', 'disk-slow'];
 
 /** A lost message is one that is delayed forever, and a partition loses every message. */
 const INCLUDED: Readonly<Partial<Record<FaultKind, readonly FaultKind[]>>> = {
@@ -56,7 +55,7 @@ function classOf(fault: Fault): FaultKind {
 
 function hasKind(fault: Fault, kind: FaultPattern['kind']): boolean {
   const own = classOf(fault);
-  if (kind === ANY_FAULT || kind === ANY_DELAY) return kind === ANY_FAULT || DELAYS.includes(own);
+  if (kind === ANY_FAULT || kind === ANY_DELAY) return kind === ANY_FAULT || FAULT_TRAITS[own].isDelay;
   return kind === fault.kind || kind === own || INCLUDED[own]?.includes(kind) === true;
 }
 

@@ -13,7 +13,7 @@ import type { Scenario } from '../../run/scenario.ts';
 import { SearchSpace } from '../strategies/search.ts';
 import type { StormMix } from '../strategies/storm-mix.ts';
 import type { StormPlan } from '../strategies/storm.ts';
-import { familyOf } from '../trials/families.ts';
+import { familyOf } from '../../faults/core/traits.ts';
 import { groupOf } from '../trials/fault-places.ts';
 
 /** Returns storm `n` with the seed of its run, or undefined if the limits allow none. */

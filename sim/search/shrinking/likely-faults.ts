@@ -5,7 +5,7 @@ import type { Fault } from '../../faults/core/fault.ts';
 import type { FaultFamily } from '../../faults/nemesis/family.ts';
 import type { RunResult } from '../../run/result.ts';
 import { smallestAccepted } from './bisect.ts';
-import { familyOf } from '../trials/families.ts';
+import { familyOf } from '../../faults/core/traits.ts';
 import { groupsOf } from '../trials/fault-places.ts';
 import { affectedNodes } from '../trials/signature.ts';
 import { ddmin } from './ddmin.ts';

@@ -10,8 +10,8 @@ import { canonicalJson } from '../../base/json.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import { withoutFault, type FaultSchedule } from '../../faults/core/schedule.ts';
+import { FAULT_TRAITS } from '../../faults/core/traits.ts';
 import type { ResolvedLimits } from '../../faults/nemesis/limits.ts';
-import { SHORTENS, TAKES_DOWN } from '../../faults/nemesis/targeted-arena.ts';
 import { RandomStream } from '../../random/stream.ts';
 import type { StormPlan } from '../strategies/storm.ts';
 import { Oracle, type OracleOptions } from '../trials/oracle.ts';
@@ -39,7 +39,7 @@ interface Walk {
 type Change = (faults: FaultSchedule, walk: Walk) => FaultSchedule;
 
 const isResizable = (fault: Fault): boolean =>
-  SHORTENS.has(fault.kind) && overAt(fault) < Infinity && !isByChance(fault) && !listsMessages(fault);
+  FAULT_TRAITS[fault.kind].canEndEarly && overAt(fault) < Infinity && !isByChance(fault) && !listsMessages(fault);
 
 const effectOf = (fault: Fault): string => canonicalJson({ ...fault, id: '', at: 0, for: 0 });
 
@@ -118,7 +118,7 @@ const STEPS: readonly { readonly change: Change; readonly changesSeed?: true }[]
 /** Returns whether the resized faults are within the limits, and take nodes down together only where they did `before`. */
 function isAllowed(faults: FaultSchedule, before: FaultSchedule, limits: ResolvedLimits): boolean {
   const old = ({ id }: Fault): Fault => before.find((fault) => fault.id === id) as Fault;
-  const down = faults.filter(({ kind }) => TAKES_DOWN.has(kind));
+  const down = faults.filter(({ kind }) => FAULT_TRAITS[kind].takesDown);
   const fits = (fault: Fault): boolean =>
     overAt(fault) <= limits.heal &&
     overAt(fault) - fault.at >= limits.minDuration &&

@@ -3,6 +3,7 @@ import type { Micros } from '../../base/time.ts';
 import { actionText } from '../../faults/core/fault-step.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import type { FaultSchedule } from '../../faults/core/schedule.ts';
+import { FAULT_TRAITS } from '../../faults/core/traits.ts';
 import { isStatedByStep } from '../../run/resolve-steps.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { Anchors, mayBeTargeted, type Form } from './anchors.ts';
@@ -11,16 +12,6 @@ import type { NecessityOptions, NecessityRow } from './necessity.ts';
 import { answerOf } from '../trials/oracle.ts';
 import { TrialRuns } from '../trials/trial-runs.ts';
 import type { Trial } from '../trials/trial.ts';
-
-/** The kinds of fault for which it matters whether writes are durable. */
-const LOSES_WRITES: ReadonlySet<string> = new Set([
-  'crash',
-  'restart',
-  'crash-loop',
-  'torn-write',
-  'fsync-fail',
-  'lost-writes',
-]);
 
 export class Timing {
   private readonly runs: TrialRuns;
@@ -76,7 +67,7 @@ function timingText(fault: Fault, { step, action }: Anchor, anchors: Anchors): s
   const { verb, name, peer } = action;
   const isOwn = 'node' in fault && fault.node === step.node.id;
   const text = `right after ${isOwn ? 'it' : step.node.id} ${actionText(verb, name, peer?.id)}`;
-  if (LOSES_WRITES.has(fault.kind) && anchors.unsynced.has(fault.id))
+  if (FAULT_TRAITS[fault.kind].losesWrites && anchors.unsynced.has(fault.id))
     return `${text}, while ${isOwn ? 'it' : anchors.targetsOf(fault)[0]} had unsynced writes`;
   const arrival = verb === 'sends' ? 'receives' : verb === 'replies' || verb === 'rejects' ? 'resumes' : undefined;
   if (arrival === undefined || peer === undefined || !anchors.targetsOf(fault).includes(peer.id)) return text;

@@ -11,7 +11,6 @@
  */
 import { SimulationError } from '../../base/errors.ts';
 import type { Micros } from '../../base/time.ts';
-import { HARMLESS } from '../../check/consistency/replica-faults.ts';
 import type { Check } from '../../check/core/check.ts';
 import { withheld } from '../../check/core/not-evaluated.ts';
 import type { Verdict } from '../../check/core/verdict.ts';
@@ -21,7 +20,7 @@ import { coverOf } from '../../faults/nemesis/cover.ts';
 import type { FaultFamily } from '../../faults/nemesis/family.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import type { FinishedRun, Scenario } from '../../run/scenario.ts';
-import { familyOf } from './families.ts';
+import { FAULT_TRAITS, familyOf } from '../../faults/core/traits.ts';
 import { withStandIns, type StandIns } from './stand-in-views.ts';
 
 const EXCUSES = {
@@ -58,7 +57,7 @@ class CutOff {
   constructor(run: FinishedRun, nodes: readonly NemesisNode[]) {
     this.run = run;
     this.nodes = nodes;
-    this.permanent = run.faults.filter(({ stays, kind }) => stays === true && !HARMLESS.includes(kind));
+    this.permanent = run.faults.filter(({ stays, kind }) => stays === true && !FAULT_TRAITS[kind].allowsConvergence);
     this.minority = [...new Set(this.permanent.flatMap((fault) => coverOf(fault, nodes) ?? []))];
     this.from = Math.min(...this.permanent.map(({ at }) => at));
   }

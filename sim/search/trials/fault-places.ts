@@ -2,7 +2,7 @@
 import type { Fault } from '../../faults/core/fault.ts';
 import type { FaultFamily } from '../../faults/nemesis/family.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
-import { effectOf, familyOf } from './families.ts';
+import { effectOf, familyOf } from '../../faults/core/traits.ts';
 import { affectedNodes, componentOf } from './signature.ts';
 
 type Nodes = readonly NemesisNode[];

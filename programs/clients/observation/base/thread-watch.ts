@@ -1,7 +1,7 @@
 /** Observes what one thread does with the requests of an exploration. The adapters of packages report to it. */
 import type * as channels from 'node:diagnostics_channel';
 import type { IncomingMessage } from 'node:http';
-import { Behaviour } from '../../../../sim/base/behaviour.ts';
+import { hasChange, type Behaviour } from '../../../../sim/base/behaviour.ts';
 import { evaluatedTexts } from '../../../node/realm/assignments.ts';
 import { captureSites } from '../../../node/realm/stack-traces.ts';
 import type { FileHook, Thread } from '../../../node/runtime/thread.ts';
@@ -79,7 +79,7 @@ export class ThreadWatch {
   watchFields(holder: object, prototype?: object, places: readonly Place[] = ['body', 'query', 'path']): void {
     const observation = this.current as Observation;
     for (const place of places) {
-      if (place === 'path' && this.behaviour <= Behaviour.v0_6) continue;
+      if (place === 'path' && !hasChange(this.behaviour, 'observedPathParameters')) continue;
       const watched = (value: unknown): unknown => this.data.watch(value, { observation, path: [place] });
       watchProperty(holder, place === 'path' ? 'params' : place, watched, prototype);
     }
