@@ -14,14 +14,19 @@ const SUITES = {
   slow: { testMatch: ['**/*.test.ts'], testNamePattern: '@slow', filter: '<rootDir>/test/runner/slow-files.cjs' },
   manual: {},
   browser: { passWithNoTests: true },
-  validate: { passWithNoTests: true, reporters: ['default', '<rootDir>/test/support/one-table.js'] },
+  // A validation may take hours.
+  validate: {
+    passWithNoTests: true,
+    setupFilesAfterEnv: [],
+    reporters: ['default', '<rootDir>/test/support/one-table.js'],
+  },
   compatibility: { globalSetup: '<rootDir>/test/compatibility/install.mjs' },
   fleet: { maxWorkers: 1 },
   // The list of tests shows which ones this machine cannot run.
   real: { verbose: true, maxWorkers: 1 },
   package: { setupFiles: SETUP, maxWorkers: 1 },
   // One file at a time, so that the measurements do not disturb each other.
-  timed: { passWithNoTests: true, setupFiles: SETUP, maxWorkers: 1 },
+  timed: { passWithNoTests: true, setupFiles: SETUP, setupFilesAfterEnv: [], maxWorkers: 1 },
 };
 const suite = process.env.ORRERY_SUITE ?? 'test';
 
@@ -34,6 +39,7 @@ export default {
   modulePathIgnorePatterns: ['<rootDir>/test/compatibility/node_modules', '<rootDir>/test/compose/corpus/'],
   testMatch: [`**/*.${suite}.ts`],
   setupFiles: [...SETUP, '<rootDir>/test/support/save-time.ts'],
+  setupFilesAfterEnv: ['<rootDir>/test/support/time-limit.ts'],
   // By default Jest leaves one core idle. Each worker is allowed 2 GiB, for itself and the commands that it starts.
   maxWorkers: Math.min(availableParallelism(), Math.ceil(totalmem() / 2 ** 31)),
   ...SUITES[suite],
