@@ -13,16 +13,17 @@ const BALANCED = 'no server holds more than twice its share of the keys';
 function isBalanced({ caches, placement }: ShardedTier): Check {
   const keysOn = (view: RunView, id: string): number =>
     view.state<CacheServerState<KeyOrder>>(id)?.table.entries.size ?? 0;
-  const division = (): string => {
+  const shares = (): string => {
     const owners = Array.from({ length: 500 }, (_, i) => placement.owner(`k${i + 1}`));
-    const shares = caches.map((cache) => owners.filter((owner) => owner === cache.id).length);
-    return `the 500 keys, which the ${placement.name} divides into ${shares.join(', ')}`;
+    return caches.map((cache) => owners.filter((owner) => owner === cache.id).length).join(', ');
   };
   const check = always(
     BALANCED,
     (view) => {
       const full = caches.find(({ id }) => keysOn(view, id) > MOST_KEYS)?.id;
-      return full === undefined || { sentence: `${full} holds ${keysOn(view, full)} of ${division()}`, nodes: [full] };
+      if (full === undefined) return true;
+      const sentence = `${full} holds ${keysOn(view, full)} of the 500 keys, which the ${placement.name} divides into ${shares()}`;
+      return { sentence, nodes: [full] };
     },
     { roles: ['cache'] },
   );
@@ -35,7 +36,7 @@ function isBalanced({ caches, placement }: ShardedTier): Check {
         finish() {
           const verdict = run.finish();
           const most = Math.max(...caches.map(({ id }) => keysOn(view, id)));
-          const message = `the fullest server ends with ${most} of ${division()}`;
+          const message = `the fullest server ends with ${most} of the 500 keys, which the ${placement.name} divides into ${shares()}`;
           return verdict.status === 'held' ? { ...verdict, message } : verdict;
         },
       };

@@ -18,6 +18,7 @@
  */
 import { hasChange } from '../../sim/base/behaviour.ts';
 import {
+  assert,
   CallError,
   ConfigError,
   checkOptions,
@@ -345,7 +346,7 @@ class BalancerBehaviour<P, S> {
     const healthy = down === 0 && outUntil <= now ? whole.length : whole.filter((one) => isUsable(one, now)).length;
     const panics = level?.mayPanic !== false && healthy < this.panic * whole.length;
     const untried = tried.length === 0 ? whole : whole.filter(({ index }) => !tried.includes(index));
-    if (untried.length === 0) throw reject('no-backend', 'every backend has been tried');
+    assert(untried.length > 0, 'a request is retried only while a backend is untried');
     const usable = panics || healthy === whole.length ? untried : untried.filter((one) => isUsable(one, now));
     if (usable.length === 0 && this.options.failOpen === false)
       throw error ?? reject('no-healthy-backend', `${ctx.self.id} has no healthy backend`);
@@ -397,6 +398,7 @@ class BalancerBehaviour<P, S> {
     const now = ctx.clock.monotonic;
     ctx.update((state) => {
       const backend = state.backends[chosen] as BackendState;
+      assert(backend.inFlight > 0, 'an attempt ends only once');
       backend.inFlight--;
       const refused = error?.definite === true;
       const { passive } = this;
@@ -438,6 +440,7 @@ class BalancerBehaviour<P, S> {
         return;
       }
       state.down += healthy ? -1 : 1;
+      assert(state.down >= 0 && state.down <= state.backends.length, '`down` counts the backends that are down');
       ctx.note(`${backend.id} is ${healthy ? 'up' : 'down'}`);
     });
   }

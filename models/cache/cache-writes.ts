@@ -1,5 +1,15 @@
 /** The write path of a read-through cache: write to the store first, then invalidate or update the cached value. */
-import type { Context, Flow, Micros, NodeRef, Op, Payload, Sampler, Waitable } from '../../sim/index.ts';
+import {
+  assert,
+  type Context,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type Op,
+  type Payload,
+  type Sampler,
+  type Waitable,
+} from '../../sim/index.ts';
 import type { KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import type { ComponentRequest, ComponentResponse, RequestCalls } from '../base/component-request.ts';
 import { keyOf, writeTo, type CachedStore } from './cache-requests.ts';
@@ -91,7 +101,9 @@ export class CacheWrites<S> {
     took: Micros,
     ctx: Context<CacheState<S>>,
   ): void {
-    const { open, overlapped } = state.writes.get(key) as OpenWrites;
+    const writes = state.writes.get(key);
+    assert(writes !== undefined, 'a write is counted until it ends');
+    const { open, overlapped } = writes;
     if (open > 1) state.writes.set(key, { open: open - 1, overlapped: true });
     else state.writes.delete(key);
     this.reads.drop(state, key, ctx);

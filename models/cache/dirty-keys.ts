@@ -10,7 +10,8 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import type { Context, DiskView, Flow } from '../../sim/index.ts';
+import { hasChange, type Behaviour } from '../../sim/base/behaviour.ts';
+import { assert, type Context, type DiskView, type Flow } from '../../sim/index.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 
 export interface Dirty {
@@ -71,7 +72,8 @@ export class DirtyKeys {
 
   /** Records that a write has reached the store. Returns true if there is no later write, so that the key is clean. */
   flushed<S extends DirtyState>(state: S, key: string, number: number, value: KvValue, ctx: Context<S>): boolean {
-    const dirty = state.dirty.get(key) as Dirty;
+    const dirty = state.dirty.get(key);
+    assert(dirty !== undefined, 'a key stays dirty until its flush ends');
     if (dirty.number !== number) {
       state.dirty.set(key, { value: dirty.value, number: dirty.number, stored: [value] });
       return false;
@@ -124,7 +126,7 @@ export class DirtyKeys {
     if (state.compacting) ctx.spawn(dropOther(state.generation, ctx));
   }
 
-  recovered(disk: DiskView): DirtyState {
+  recovered(disk: DiskView, behaviour: Behaviour): DirtyState {
     const logs = [disk.log<JournalRecord>(journalName(0)), disk.log<JournalRecord>(journalName(1))] as const;
     // Generation 0 has no commit marker. It is used unless a later generation is complete.
     let best: readonly JournalRecord[] = logs[0];
@@ -144,7 +146,8 @@ export class DirtyKeys {
         if (dirty.get(record.key)?.number === record.flushed) dirty.delete(record.key);
       } else {
         dirty.set(record.key, { value: record.value, number: record.number });
-        next = record.number + 1;
+        // A compaction copies the keys in the order in which they became dirty, so the last number need not be the highest.
+        next = Math.max(hasChange(behaviour, 'uniqueWriteNumbers') ? next : 0, record.number + 1);
       }
     }
     const other = best === logs[0] ? logs[1] : logs[0];

@@ -32,8 +32,8 @@ export const randomEviction = (): EvictionPolicy<RandomEvictionState> => ({
 /** Removes a key by moving the last key into its slot. */
 function drop(state: RandomEvictionState, key: string): void {
   const place = state.places.get(key);
-  const last = state.keys.pop();
-  if (place === undefined || last === undefined) return;
+  if (place === undefined) return;
+  const last = state.keys.pop() as string;
   state.places.delete(key);
   if (last === key) return;
   state.keys[place] = last;

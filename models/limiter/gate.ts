@@ -6,6 +6,7 @@
  * request that would wait too long is rejected immediately or when its wait expires.
  */
 import {
+  assert,
   CallError,
   ConfigError,
   NEVER,
@@ -299,7 +300,7 @@ export class Gate<S extends GateState> {
     ctx.count('enqueued');
     ctx.narrator?.say(`queues a request${key && ` of ${key}`} that is over the limit`);
     try {
-      while (ctx.state.lines.get(key)?.tickets[0] !== ticket)
+      while (lineOf(ctx.state, key).tickets[0] !== ticket)
         yield* ctx.wait(turn(ticket), Math.max(0, until - ctx.clock.monotonic));
       for (;;) {
         const decision = yield* this.ask(arrival, ctx);
@@ -310,7 +311,7 @@ export class Gate<S extends GateState> {
       }
     } catch (error) {
       if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
-      const { limit, remaining, resetAfter, retryAfter } = ctx.state.lines.get(key)?.refusal ?? refusal;
+      const { limit, remaining, resetAfter, retryAfter } = lineOf(ctx.state, key).refusal;
       return { admitted: false, delay: 0, limit, remaining, resetAfter, retryAfter };
     } finally {
       const next = ctx.update((state) => leave(state, key, ticket));
@@ -335,16 +336,21 @@ function enter(state: GateState, key: string, refusal: Decision, places: number)
   return state.nextTicket++;
 }
 
-function refused(state: GateState, key: string, decision: Decision): void {
+function lineOf(state: GateState, key: string): Line {
   const line = state.lines.get(key);
-  if (line !== undefined) line.refusal = { ...decision };
+  assert(line !== undefined, 'a queue exists while a request waits in it');
+  return line;
+}
+
+function refused(state: GateState, key: string, decision: Decision): void {
+  lineOf(state, key).refusal = { ...decision };
 }
 
 /** Removes a ticket from the queue. Returns the new first ticket if that changed. */
 function leave(state: GateState, key: string, ticket: number): number | undefined {
-  const line = state.lines.get(key);
-  const place = line?.tickets.indexOf(ticket) ?? -1;
-  if (line === undefined || place < 0) return undefined;
+  const line = lineOf(state, key);
+  const place = line.tickets.indexOf(ticket);
+  assert(place >= 0, 'a request leaves its queue only once');
   line.tickets.splice(place, 1);
   if (line.tickets.length === 0) state.lines.delete(key);
   return place === 0 ? line.tickets[0] : undefined;

@@ -4,7 +4,7 @@
  */
 import { countBelow, partitionPoint } from '../../sim/base/binary-search.ts';
 import { appendTo, valueAt } from '../../sim/base/collections.ts';
-import type { Micros, NodeRef } from '../../sim/index.ts';
+import { assert, type Micros, type NodeRef } from '../../sim/index.ts';
 import { placeOf, type QueuedMessage } from './queue-state.ts';
 
 class QueueIndex {
@@ -31,11 +31,14 @@ class QueueIndex {
   delivered({ id, group }: QueuedMessage): void {
     this.inFlight++;
     this.latest = id;
-    if (group !== '') this.busy.add(group);
+    if (group === '') return;
+    assert(!this.busy.has(group), 'a group has one message in flight at a time');
+    this.busy.add(group);
   }
 
   /** Notes that a message is no longer in flight. */
   ended({ group }: QueuedMessage): void {
+    assert(this.inFlight > 0, 'only a message in flight can end');
     this.inFlight--;
     this.busy.delete(group);
   }

@@ -233,6 +233,8 @@ const LAST_WITHOUT = {
   rescheduledInstances: Behaviour.v0_7,
   /** An operator keeps a primary that has restarted by the time a failover is due. */
   resumedPrimaries: Behaviour.v0_7,
+  /** A write-behind cache never reuses the number of a dirty write after a restart. */
+  uniqueWriteNumbers: Behaviour.v0_7,
   /** Discovery reports an application that is mounted in Hono. */
   mountedHonoApps: Behaviour.v0_7,
   /** Sessions send an `Origin` header, as a browser does. */

@@ -1,0 +1,62 @@
+/** The sentences that explain a counterexample appear for the right events, and name their subjects. */
+import { expect, test } from '@jest/globals';
+import {
+  cache,
+  cacheAside,
+  cacheServer,
+  lru,
+  singleCache,
+  singleFlight,
+  UNKNOWN_VALUE,
+} from '../../../models/index.ts';
+import { repeat, Rig } from '../rig.ts';
+import { storeOn } from './stores.ts';
+
+const SIZE = { capacity: 2, policy: lru() };
+
+function narrated(create) {
+  const rig = new Rig({ narrated: true });
+  const store = storeOn(rig, { key1: 'red' });
+  const front = rig.node('front', create(store.ref, rig));
+  return {
+    rig,
+    store,
+    say: (message, payload) => rig.narrate(() => rig.start(front, message, { key: 'key1', ...payload })),
+  };
+}
+
+const naming = (...patterns) => patterns.map((one) => expect.stringMatching(one));
+const KEY = /key1(?!.*red)/;
+const ENTRY = /key1.*red/;
+
+test('a miss names the key, and a fill and a hit also the value', () => {
+  const { say } = narrated((store) => cache({ ...SIZE, store, ttl: '1s' }));
+  expect(repeat(2, () => say('get'))).toEqual([naming(KEY, ENTRY), naming(ENTRY)]);
+});
+
+test('a reader that shares a load has one more sentence', () => {
+  const { store, say } = narrated((ref) => cache({ ...SIZE, store: ref, refresh: singleFlight() }));
+  store.delay = 10;
+  expect(repeat(2, () => say('get').length)).toEqual([1, 2]);
+});
+
+test.each([
+  ['ignore', 'ignore', 1],
+  ['invalidate', 'drop', 0],
+])('a write with %s or %s is told', (ofCache, onWrite, count) => {
+  expect(narrated((store) => cache({ ...SIZE, store, onWrite: ofCache })).say('put', { value: 1 })).toEqual(
+    naming(KEY),
+  );
+  const aside = narrated((store, rig) => cacheAside({ store, tier: singleCache(rig.stub('server').ref), onWrite }));
+  expect(aside.say('put', { value: 1 })).toHaveLength(count);
+});
+
+test('a server names the sender of a fill, and a value only if it knows it', () => {
+  const { say } = narrated(() => cacheServer(SIZE));
+  const [miss] = say('lookup');
+  expect(say('fill', { found: { found: true, value: 'red' } })).toEqual(naming(/key1.*red.*tester/));
+  expect(say('lookup')).toEqual(naming(ENTRY));
+  const plain = repeat(2, () => say('ask', { op: 'read' })[0]);
+  say('fill', { found: { found: true, value: UNKNOWN_VALUE } });
+  expect([plain[0], plain[1] === miss, ...say('lookup')]).toEqual([miss, false, plain[1]]);
+});
