@@ -195,7 +195,7 @@ class Controller {
         state.inFlight += report.inFlight ?? 0;
       }
       if (one.responds || ctx.processOf(this.server(i)).status() !== 'ended') delete one.downSince;
-      else if (one.hasStarted && hasChange(ctx.behaviour, 'rescheduledInstances')) {
+      else if (one.hasStarted && hasChange(ctx.behaviour, 'silentMachinesWithdrawn')) {
         one.downSince ??= ctx.clock.monotonic;
         one.hasStarted = ctx.clock.monotonic - one.downSince < NODE_GRACE;
       }

@@ -1,7 +1,7 @@
 /** Builds the overview of a search from its coverage and its failures. */
 import { counted } from '../../explain/base/quantity.ts';
 import { byName } from '../../sim/base/by-name.ts';
-import { FAULT_FAMILIES, type FaultFamily } from '../../sim/faults/nemesis/family.ts';
+import { FAULT_FAMILIES, type FaultFamily } from '../../sim/faults/core/family.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import type { CheckRow, FailureLink, GridCell, Overview } from '../model/overview.ts';
 import type { GroupEntry } from './failure-groups.ts';

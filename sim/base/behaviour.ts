@@ -229,8 +229,8 @@ const LAST_WITHOUT = {
   immediatePrimary: Behaviour.v0_7,
   /** An action that lowers a capacity or a limit is a disturbance, like a fault. */
   reductionsAreDisturbances: Behaviour.v0_7,
-  /** A deployment controller replaces an instance whose machine stays down. */
-  rescheduledInstances: Behaviour.v0_7,
+  /** A deployment controller withdraws the instance of a machine that stays silent. */
+  silentMachinesWithdrawn: Behaviour.v0_7,
   /** An operator keeps a primary that has restarted by the time a failover is due. */
   resumedPrimaries: Behaviour.v0_7,
   /** A write-behind cache never reuses the number of a dirty write after a restart. */

@@ -28,7 +28,7 @@ export {
 export type { ObservedPhase } from './inject/phase-coverage.ts';
 export type { KnownTargets, NodeLocation } from './core/targets.ts';
 export { generateSchedule, scheduleStream } from './nemesis/generate-schedule.ts';
-export { FAULT_FAMILIES, type FaultFamily } from './nemesis/family.ts';
+export { FAULT_FAMILIES, type FaultFamily } from './core/family.ts';
 export type { NemesisLimits } from './nemesis/limits.ts';
 export type { NemesisProfile } from './nemesis/profile.ts';
 export { PROFILES, profileNamed } from './nemesis/profiles.ts';

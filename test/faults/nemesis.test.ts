@@ -6,7 +6,7 @@ import type { Fault } from '../../sim/faults/core/fault.ts';
 import { generateSchedule, scheduleStream } from '../../sim/faults/nemesis/generate-schedule.ts';
 import { Arena } from '../../sim/faults/nemesis/arena.ts';
 import { GENERATORS } from '../../sim/faults/nemesis/generators.ts';
-import { FAULT_FAMILIES, UNRECOVERABLE, type FaultFamily } from '../../sim/faults/nemesis/family.ts';
+import { FAULT_FAMILIES, UNRECOVERABLE, type FaultFamily } from '../../sim/faults/core/family.ts';
 import type { FaultKind } from '../../sim/faults/core/fault.ts';
 import { DEFAULT_ROLES, resolveLimits, type NemesisLimits } from '../../sim/faults/nemesis/limits.ts';
 import { PROFILES, profileNamed } from '../../sim/faults/nemesis/profiles.ts';

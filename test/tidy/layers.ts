@@ -117,7 +117,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts', 'compat/scenario-names.ts'],
   explain: ['sim/', 'explain/', 'programs/os/base/explained.ts'],
   ...Object.fromEntries(ANALYSES.map((folder) => [folder.slice(0, -1), [...ANALYSES, ...RESULT_READERS]])),
-  reports: [...ANALYSES, ...RESULT_READERS, 'sim/search/results/groups.ts', 'sim/faults/nemesis/family.ts'],
+  reports: [...ANALYSES, ...RESULT_READERS, 'sim/search/results/groups.ts', 'sim/faults/core/family.ts'],
   'reports/page': ['reports/', ...ANALYSES, 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/run/aborted-run.ts'],
   'reports/workbench': ['reports/', ...ANALYSES, 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/search/', 'design/'],
   testing: ['sim/', 'explain/reruns/', 'reports/model/', 'reports/print/'],

@@ -1,14 +1,17 @@
-/** The written manual stays short. Words are counted as by `wc -w`, with code and output. */
+/**
+ * The pages that users read in order stay short. Reference pages have no limit, because they must be clear.
+ * Words are counted as by `wc -w`, with code and output.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { isGenerated, PAGES } from '../support/manual-pages.ts';
+import { PAGES } from '../support/manual-pages.ts';
 
 const MAX_README_WORDS = 1050;
-const MAX_MANUAL_WORDS = 71_000;
+const MAX_MANUAL_WORDS = 35_000;
 /** A page should have about 2,000 words at most. This allows a tenth more. */
 const MAX_PAGE_WORDS = 2200;
 
-const WRITTEN = PAGES.filter((page) => page.startsWith('docs/') && !isGenerated(page));
+const WRITTEN = PAGES.filter((page) => /^docs\/(install|tutorials|concepts|guides)/.test(page));
 
 const countWords = (page) => readFileSync(page, 'utf8').match(/\S+/g).length;
 

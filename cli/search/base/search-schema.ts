@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { recordOf } from '../../../sim/base/record-schema.ts';
 import { experimentSchema } from '../../../sim/run/sequences-schema.ts';
 import { CALL_FAILURES, CALL_STATUSES } from '../../../sim/search/coverage/call-coverage.ts';
-import { FAULT_FAMILIES } from '../../../sim/faults/nemesis/family.ts';
+import { FAULT_FAMILIES } from '../../../sim/faults/core/family.ts';
 import { IMPACTS } from '../../../sim/search/results/groups.ts';
 import { RUN_PURPOSES } from '../../../sim/search/trials/run-counter.ts';
 import { ACTOR_WARNING_CODES } from '../../../sim/world/actor-warning.ts';

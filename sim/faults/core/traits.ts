@@ -1,5 +1,5 @@
 /** The facts about each kind of fault that generators, shrinkers and checks need. A new kind must state all of them. */
-import type { FaultFamily } from '../nemesis/family.ts';
+import type { FaultFamily } from './family.ts';
 import type { Fault, FaultKind } from './fault.ts';
 
 interface Traits {

@@ -4,7 +4,7 @@
  */
 import type { Micros } from '../../base/time.ts';
 import type { RandomStream } from '../../random/stream.ts';
-import type { FaultFamily } from './family.ts';
+import type { FaultFamily } from '../core/family.ts';
 import type { ResolvedLimits } from './limits.ts';
 import type { NemesisNode, NemesisTopology } from './topology.ts';
 

@@ -7,7 +7,7 @@ import type { RandomStream } from '../../random/stream.ts';
 import type { Fault } from '../core/fault.ts';
 import type { Setting } from './targeted-arena.ts';
 import { Arena, type Window } from './arena.ts';
-import type { FaultFamily } from './family.ts';
+import type { FaultFamily } from '../core/family.ts';
 import { generatorFor } from './generators.ts';
 import type { NemesisNode } from './topology.ts';
 

@@ -14,7 +14,7 @@ import {
 import type { Fault } from '../core/fault.ts';
 import type { Window } from './arena.ts';
 import { idsOf, randomSubset, pickBySeverity, type GeneratorContext, type FaultGenerator } from './generator.ts';
-import type { FaultFamily } from './family.ts';
+import type { FaultFamily } from '../core/family.ts';
 
 const DELAYS = [ms(1), ms(5), ms(20), ms(100), ms(500)] as const;
 

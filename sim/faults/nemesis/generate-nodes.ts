@@ -1,6 +1,6 @@
 /** Generates faults on single nodes: crashes, pauses, slowdowns, disk faults and permanent failures. */
 import { ms } from '../../base/time.ts';
-import { KEEPS_QUORUM_FROM } from './family.ts';
+import { KEEPS_QUORUM_FROM } from '../core/family.ts';
 import {
   bitRot,
   brownOut,
@@ -25,7 +25,7 @@ import {
 } from '../constructors/index.ts';
 import type { Fault } from '../core/fault.ts';
 import { idsOf, randomSubset, pickBySeverity, type GeneratorContext, type FaultGenerator } from './generator.ts';
-import type { FaultFamily } from './family.ts';
+import type { FaultFamily } from '../core/family.ts';
 import type { Window } from './arena.ts';
 import type { NemesisNode } from './topology.ts';
 

@@ -14,7 +14,7 @@ import { parseSchedule, schedule, scheduleJson, type FaultSchedule } from '../co
 import type { Fault } from '../core/fault.ts';
 import { Arena } from './arena.ts';
 import { generatorFor } from './generators.ts';
-import { UNRECOVERABLE, type FaultFamily } from './family.ts';
+import { UNRECOVERABLE, type FaultFamily } from '../core/family.ts';
 import type { NemesisLimits } from './limits.ts';
 import { allowsKinds, resolveLimits } from './limits.ts';
 import type { NemesisProfile } from './profile.ts';

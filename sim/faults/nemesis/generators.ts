@@ -27,7 +27,7 @@ import { generatePartition } from './generate-partition.ts';
 import { generateRelease } from './generate-release.ts';
 import { generateZone } from './generate-zone.ts';
 import type { FaultGenerator } from './generator.ts';
-import type { FaultFamily } from './family.ts';
+import type { FaultFamily } from '../core/family.ts';
 import type { NemesisProfile } from './profile.ts';
 
 export const GENERATORS: Readonly<Record<FaultFamily, FaultGenerator>> = {

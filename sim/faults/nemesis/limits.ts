@@ -5,7 +5,7 @@ import { rejectUnknownFields } from '../../base/known-fields.ts';
 import { oneOf } from '../../base/one-of.ts';
 import { durationText, ms, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import { FAULT_KINDS, type Fault, type FaultKind } from '../core/fault.ts';
-import { FAULT_FAMILIES, type FaultFamily } from './family.ts';
+import { FAULT_FAMILIES, type FaultFamily } from '../core/family.ts';
 import type { NemesisTopology } from './topology.ts';
 
 /** The possible effects of a generated bad version: failing requests, slowing down, or crashing repeatedly. */

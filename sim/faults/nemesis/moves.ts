@@ -17,7 +17,7 @@ import {
 } from '../constructors/index.ts';
 import type { Fault } from '../core/fault.ts';
 import type { TargetedArena } from './targeted-arena.ts';
-import type { FaultFamily } from './family.ts';
+import type { FaultFamily } from '../core/family.ts';
 import { KILL_SHARE, sometimesFailover } from './generate-nodes.ts';
 import { idsOf } from './generator.ts';
 import { generatorFor } from './generators.ts';

@@ -1,5 +1,5 @@
 /** The type of a fault profile. */
-import type { FaultFamily } from './family.ts';
+import type { FaultFamily } from '../core/family.ts';
 
 /** A fault profile: a named configuration of the nemesis, which determines the faults that it generates. */
 export interface NemesisProfile {

@@ -1,7 +1,7 @@
 /** The built-in fault profiles. */
 import { ConfigError } from '../../base/errors.ts';
 import { hint } from '../../base/nearest.ts';
-import { FAULT_FAMILIES, LATER_FAMILIES, UNRECOVERABLE, type FaultFamily } from './family.ts';
+import { FAULT_FAMILIES, LATER_FAMILIES, UNRECOVERABLE, type FaultFamily } from '../core/family.ts';
 import type { NemesisProfile } from './profile.ts';
 
 const restricted = (

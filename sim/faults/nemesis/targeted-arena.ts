@@ -4,7 +4,7 @@ import type { RandomStream } from '../../random/stream.ts';
 import type { Fault } from '../core/fault.ts';
 import { FAULT_TRAITS } from '../core/traits.ts';
 import { Arena, type Window } from './arena.ts';
-import type { FaultFamily } from './family.ts';
+import type { FaultFamily } from '../core/family.ts';
 import { idsOf } from './generator.ts';
 import type { ResolvedLimits } from './limits.ts';
 import type { NemesisProfile } from './profile.ts';

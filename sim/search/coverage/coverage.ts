@@ -7,7 +7,7 @@
 import { byName } from '../../base/by-name.ts';
 import { checkIdOf } from '../../check/core/check-id.ts';
 import { parseSchedule, type FaultSchedule } from '../../faults/core/schedule.ts';
-import { FAULT_FAMILIES, type FaultFamily } from '../../faults/nemesis/family.ts';
+import { FAULT_FAMILIES, type FaultFamily } from '../../faults/core/family.ts';
 import type { RunResult } from '../../run/result.ts';
 import { mergeCalls, type CallCoverage } from './call-coverage.ts';
 import { effectOf, familyOf } from '../../faults/core/traits.ts';

@@ -4,7 +4,7 @@
  */
 import { siblingSeed } from '../../base/run-seed.ts';
 import { targetsOf, type FaultSchedule } from '../../faults/core/schedule.ts';
-import type { FaultFamily } from '../../faults/nemesis/family.ts';
+import type { FaultFamily } from '../../faults/core/family.ts';
 import type { Move } from '../../faults/nemesis/moves.ts';
 import { PROFILES } from '../../faults/nemesis/profiles.ts';
 import { hasStormChecks } from '../../run/fault-window.ts';

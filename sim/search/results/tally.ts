@@ -1,7 +1,7 @@
 /** Accumulates the outcomes of a search's schedules. */
 import { groupBy } from '../../base/collections.ts';
 import { byName } from '../../base/by-name.ts';
-import { FAULT_FAMILIES, type FaultFamily } from '../../faults/nemesis/family.ts';
+import { FAULT_FAMILIES, type FaultFamily } from '../../faults/core/family.ts';
 import { resolveLimits } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';

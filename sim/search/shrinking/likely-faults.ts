@@ -2,7 +2,7 @@
 import type { Micros } from '../../base/time.ts';
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import type { Fault } from '../../faults/core/fault.ts';
-import type { FaultFamily } from '../../faults/nemesis/family.ts';
+import type { FaultFamily } from '../../faults/core/family.ts';
 import type { RunResult } from '../../run/result.ts';
 import { smallestAccepted } from './bisect.ts';
 import { familyOf } from '../../faults/core/traits.ts';

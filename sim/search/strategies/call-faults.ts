@@ -9,7 +9,7 @@ import {
   tornWrite,
 } from '../../faults/constructors/index.ts';
 import type { Fault } from '../../faults/core/fault.ts';
-import type { FaultFamily } from '../../faults/nemesis/family.ts';
+import type { FaultFamily } from '../../faults/core/family.ts';
 import { allowsKinds, type NemesisLimits, type ResolvedLimits } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Node } from '../../world/node.ts';

@@ -14,7 +14,7 @@ import {
   terminate,
 } from '../../faults/constructors/index.ts';
 import type { Fault } from '../../faults/core/fault.ts';
-import type { FaultFamily } from '../../faults/nemesis/family.ts';
+import type { FaultFamily } from '../../faults/core/family.ts';
 
 /**
  * The request is in flight, the response is in flight, the client has just read the response, or a program has just

@@ -5,7 +5,7 @@
 import { byName } from '../../base/by-name.ts';
 import type { FaultKind } from '../../faults/core/fault.ts';
 import { Arena } from '../../faults/nemesis/arena.ts';
-import { FAULT_FAMILIES, type FaultFamily } from '../../faults/nemesis/family.ts';
+import { FAULT_FAMILIES, type FaultFamily } from '../../faults/core/family.ts';
 import { RELEASE_EFFECTS, resolveLimits, type ReleaseEffect } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import { PROFILES } from '../../faults/nemesis/profiles.ts';

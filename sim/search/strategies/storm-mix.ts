@@ -1,7 +1,7 @@
 /** The settings of one storm. Each storm samples its own (swarm testing), because its parts hinder each other. */
 import { ms, type Micros } from '../../base/time.ts';
 import { Arena } from '../../faults/nemesis/arena.ts';
-import type { FaultFamily } from '../../faults/nemesis/family.ts';
+import type { FaultFamily } from '../../faults/core/family.ts';
 import { allowsKinds } from '../../faults/nemesis/limits.ts';
 import { FAIL_CALL, OUTAGE_MOVES, type Move } from '../../faults/nemesis/moves.ts';
 import { possibleMoves } from '../../faults/nemesis/reactor.ts';

@@ -17,7 +17,7 @@ import type { Verdict } from '../../check/core/verdict.ts';
 import { partitionOneWay } from '../../faults/constructors/partition.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import { coverOf } from '../../faults/nemesis/cover.ts';
-import type { FaultFamily } from '../../faults/nemesis/family.ts';
+import type { FaultFamily } from '../../faults/core/family.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import type { FinishedRun, Scenario } from '../../run/scenario.ts';
 import { FAULT_TRAITS, familyOf } from '../../faults/core/traits.ts';

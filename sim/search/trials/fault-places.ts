@@ -1,6 +1,6 @@
 /** Finds the components and links that a fault affects. */
 import type { Fault } from '../../faults/core/fault.ts';
-import type { FaultFamily } from '../../faults/nemesis/family.ts';
+import type { FaultFamily } from '../../faults/core/family.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import { effectOf, familyOf } from '../../faults/core/traits.ts';
 import { affectedNodes, componentOf } from './signature.ts';

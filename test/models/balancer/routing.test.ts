@@ -12,8 +12,8 @@ import { rejectedField, repeat, Rig } from '../rig.ts';
 const LOST = reject('lost', 'lost', undefined, false);
 
 /** The backends are a, b, c and d. The default policy takes the first candidate, and records what it was given. */
-function balancing(configure = {}) {
-  const rig = new Rig();
+function balancing(configure = {}, worldOptions = {}) {
+  const rig = new Rig(worldOptions);
   const stubs = Object.fromEntries([...'abcd'].map((id) => [id, rig.stub(id)]));
   const refs = (ids) => [...ids].map((id) => stubs[id].ref);
   const seen = { inits: [], picks: [], endings: [] };
@@ -277,4 +277,20 @@ describe('a virtual address', () => {
     repeat(5, () => (rig.send(balancer, 'vrrpAdvertisement', { priority, from: 'd' }), rig.wait(1_000)));
     expect(rig.phase(balancer)).toBe(role);
   });
+});
+
+test.each([
+  ['read errors', 'write', {}, 'error'],
+  ['read errors', 'read', {}, 'b'],
+  ['rejections', 'read', {}, 'error'],
+  ['read errors', 'write', { legacyBehaviour: true }, 'b'],
+  ['rejections', 'read', { legacyBehaviour: true }, 'error'],
+])('with retryOn: %s, the error of a %s in a world with %j ends at %s', (retryOn, op, worldOptions, result) => {
+  const { route, fail } = balancing({ retryOn }, worldOptions);
+  fail('a', 'error');
+  expect(route({ op })).toBe(result);
+});
+
+test('a balancer on standby rejects requests', () => {
+  expect(balancing((refs) => ({ vrrp: { address: refs('c')[0], peers: refs('d') } })).route()).toBe('standby');
 });

@@ -10,6 +10,7 @@ import {
   peakEwma,
   powerOfChoices,
   smoothWeightedRoundRobin,
+  sourceHash,
 } from '../../../models/index.ts';
 import { newWorld } from '../../support/bare-world.ts';
 import { repeat } from '../rig.ts';
@@ -126,3 +127,8 @@ test.each([
     );
   },
 );
+
+test('source hashing takes the hash modulo the total weight', () => {
+  const pick = picker(sourceHash({ hash: Number }), viewsOf([2, 1]));
+  expect(repeat(6, (hash) => pick(`${hash}`))).toEqual([0, 0, 1, 0, 0, 1]);
+});

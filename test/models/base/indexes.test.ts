@@ -71,35 +71,6 @@ describe('the calls to shards', () => {
 });
 
 describe('a work queue', () => {
-  test('finds the first free message among groups, priorities, redeliveries and removals', () => {
-    const random = randomFor('queue');
-    const index = resetIndex({});
-    const ready = [];
-    const inFlight = [];
-    for (let sequence = 1; sequence < 3_000; sequence++) {
-      const group = random.pick(['', '', 'a', 'a', 'b', 'c']);
-      if (random.chance(0.3)) enqueue(ready, { group, sequence, priority: group === '' ? random.int(3) - 1 : 0 });
-      if (random.chance(0.03)) ready.splice(random.int(ready.length + 1), 1);
-      const at = index.firstFree(ready);
-      expect(ready[at]).toBe(ready.find((one) => one.group === '' || inFlight.every((any) => any.group !== one.group)));
-      const wanted = sequence - random.int(50);
-      expect(waitingMessage(ready, wanted)).toBe(ready.find((one) => one.sequence === wanted));
-      if (at < ready.length && random.chance(0.7)) {
-        index.delivered(ready[at]);
-        inFlight.push(...ready.splice(at, 1));
-      }
-      if (inFlight.length === 0 || random.chance(0.6)) continue;
-      const [message] = inFlight.splice(random.int(inFlight.length), 1);
-      if (random.chance(0.6)) index.ended(message);
-      else {
-        index.requeued(message);
-        enqueue(ready, message);
-      }
-    }
-    expect(index.inFlight).toBe(inFlight.length);
-    expect(ready).toEqual(ready.toSorted((a, b) => b.priority - a.priority || a.sequence - b.sequence));
-  });
-
   test('does not read a blocked backlog again', () =>
     expectNoGrowth((size, counter) => {
       const message = (i) => ({ group: 'a', priority: 0, sequence: i + 1 });

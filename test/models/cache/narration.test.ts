@@ -60,3 +60,21 @@ test('a server names the sender of a fill, and a value only if it knows it', () 
   say('fill', { found: { found: true, value: UNKNOWN_VALUE } });
   expect([plain[0], plain[1] === miss, ...say('lookup')]).toEqual([miss, false, plain[1]]);
 });
+
+test('a server that is marked as down is noted, with the share of the keys that move', () => {
+  const rig = new Rig({ narrated: true });
+  const servers = repeat(2, (i) => Object.assign(rig.stub(`s${i}`), { failure: 'down' }).ref);
+  const holders = (key, away) =>
+    (key === 'k' || Number(key.slice(4)) % 4 === 0) && !away.has('s0') ? servers : servers.slice(1);
+  const app = rig.node(
+    'app',
+    cacheAside({ store: storeOn(rig).ref, tier: { name: 'quarters', holders }, failures: 2 }),
+  );
+  const notes = [];
+  rig.world.note = (_node, text) => notes.push(text);
+  const notesAfter = () => (
+    rig.call(app, 'get', { key: 'k' }),
+    notes.splice(0).map((text) => /\d+(?= %)/.exec(text)[0])
+  );
+  expect(repeat(2, notesAfter)).toEqual([[], ['25']]);
+});

@@ -280,3 +280,12 @@ describe('a near cache', () => {
     expect([isCached(), polls().at(-1)]).toEqual([false, [200, 0]]);
   });
 });
+
+test('a write whose value cannot be read back succeeds, and is not cached', () => {
+  const { store, start, read } = caching({ onWrite: 'update' });
+  const { respond } = store;
+  store.respond = (...request) => ((store.failure = 'down'), respond(...request));
+  expect(start(0, 'ask', { op: 'write', value: 2 }).value).toEqual({ by: 'store' });
+  Object.assign(store, { respond, failure: undefined });
+  expect(read()).toEqual([2, 'miss']);
+});

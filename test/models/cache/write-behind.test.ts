@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { lru, writeBehind } from '../../../models/index.ts';
 import { requestCalls } from '../../../models/server/request-calls.ts';
-import { diskFull, reject } from '../../../sim/index.ts';
+import { diskFull, reject, tornWrite } from '../../../sim/index.ts';
 import { repeat, Rig } from '../rig.ts';
 import { storeOn } from './stores.ts';
 
@@ -175,6 +175,46 @@ describe('the journal', () => {
       ['get cas', 1, 0],
       ['', 0, 1],
     ]);
+  });
+
+  const write = (value, number = value) => ({ key: 'k', value, number });
+  const commit = (generation, copied = 1) => ({ generation, copied });
+
+  test.each([
+    ['a complete copy', [write(1)], [write(2), commit(1)], 2, [0, 3]],
+    ['a copy without its marker', [write(1)], [write(2)], 1, [2, 0]],
+    ['a copy that has lost a record', [write(1)], [write(2), commit(1, 2)], 1, [2, 0]],
+    ['two generations', [write(3), commit(2)], [write(2), commit(1)], 3, [3, 0]],
+    [
+      'the marker of an older write',
+      [write(1), write(2), { key: 'k', flushed: 1 }, { key: 'x', flushed: 9 }],
+      [],
+      2,
+      [5, 0],
+    ],
+  ])('after a crash with %s, the right file is used and the other removed', (_, first, second, value, lengths) => {
+    const { rig, store, front, flush } = behind({ journal: true });
+    rig.spawn('front', function* (ctx) {
+      [first, second].forEach((records, i) => records.forEach((record) => ctx.disk.append(`journal-${i}`, record)));
+      yield* ctx.disk.fsync();
+    });
+    rig.restart(front);
+    store.data.k = 0;
+    flush();
+    expect([store.data.k, files(rig), rig.state(front).compacting]).toEqual([value, lengths, false]);
+  });
+
+  test('a torn record does not hide the writes after the restart', () => {
+    const { rig, store, front, put, start } = behind({ journal: true }, { fsync: 5 });
+    store.failure = 'down';
+    put(2);
+    rig.inject(tornWrite, { node: 'front', for: '2ms' });
+    rig.wait(1);
+    rig.restart(front);
+    rig.wait(10);
+    rig.finish(put(3));
+    rig.restart(front);
+    expect(rig.finish(start('get')).value.value).toBe(3);
   });
 
   /** Writes `count` times while the store is down, and lets the next flush compact the journal. */

@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import {
   adjustableLimiter,
+  centralLimiter,
   fixedWindow,
   leakingBucket,
   limiter,
@@ -9,6 +10,7 @@ import {
   requestKey,
   respectRetryAfter,
   ruleLimiter,
+  scripted,
   slidingWindowCounter,
   slidingWindowLog,
   tokenBucket,
@@ -103,6 +105,21 @@ describe('the queue', () => {
     expect(results[3].error.code).toBe('rate-limited');
   });
 
+  test('a request whose turn does not come in time is rejected with the refusal of the first', () => {
+    const rig = new Rig();
+    const refusal = { admitted: false, limit: 3, remaining: 0, retryAfter: ms(90), resetAfter: ms(90), delay: 0 };
+    const store = rig.stub('store', () => ({ ...refusal }));
+    const options = { target: store.ref, store: store.ref, counting: scripted(), storeTimeout: '1s' };
+    const gate = rig.node('gate', centralLimiter({ ...options, enqueue: { capacity: 2, maxWait: '100ms' } }));
+    rig.wait(500);
+    const [, second] = repeat(2, () => rig.start(gate, 'get'));
+    store.delay = 500;
+    expect(rig.finish(second)).toMatchObject({
+      at: 600,
+      error: { code: 'rate-limited', detail: { limit: 3, retryAfter: ms(90) } },
+    });
+  });
+
   test('a full queue reports the latest rejection of its first request', () => {
     const { rig, start } = limiting({
       policy: tokenBucket({ rate: 1, per: '100ms', burst: 2 }),
@@ -120,6 +137,15 @@ describe('a soft limit', () => {
   test('tolerates excess for its grace period, and again after as long without excess', () => {
     const { admitsAt } = limiting({ policy: fixedWindow({ limit: 1, window: '10s' }), soft: '100ms' });
     expect([0, 10, 109, 110, 209, 309].map((at) => admitsAt(at))).toEqual([true, true, true, false, false, true]);
+  });
+
+  test('forgets the expired grace periods when it has ten thousand', () => {
+    const { rig, gate, admitsAt } = limiting({ keyOf: requestKey(), soft: '100ms' });
+    rig.wait(100);
+    const { excesses } = rig.state(gate);
+    repeat(9_999, (i) => excesses.set(`old ${i}`, { since: 0, last: i < 5 ? 1 : 0 }));
+    const sizeAfter = (key) => (repeat(2, () => admitsAt(100, { key })), excesses.size);
+    expect([...'ab'].map(sizeAfter)).toEqual([10_000, 7]);
   });
 
   test('reports the limit in the headers of a tolerated request', () => {

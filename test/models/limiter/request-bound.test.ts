@@ -5,11 +5,11 @@ import { defineActor, defineScenario, holds, run } from '../../../sim/index.ts';
 
 /** Returns the verdict on requests that last from `at` for `length` µs. */
 function verdictOn(requests, bound, options) {
-  const request = function* ({ at, length, key, background, outcome }, session, ctx) {
+  const request = function* ({ at, length, key, background, outcome, by }, session, ctx) {
     yield* ctx.sleep(at);
     const operation = ctx.invoked({ f: 'get', key, background }, `${session}`);
     yield* ctx.sleep(length);
-    ctx.completed(operation, outcome);
+    ctx.completed(operation, outcome, undefined, by === undefined ? undefined : { id: by });
   };
   const start = (_, ctx) => requests.forEach((one, i) => ctx.spawn(request(one, i, ctx)));
   const scenario = defineScenario({
@@ -65,4 +65,12 @@ test('a selection without any successful request does not hold', () => {
   const requests = [{ at: 0, length: 1, key: 'a', outcome: 'ok' }];
   const holdsWith = (counts) => verdictOn(requests, inAnyWindow(1, 10), { counts });
   expect([holdsWith(() => true).status, holdsWith(() => false).status]).toEqual(['held', 'undecided']);
+});
+
+test.each([
+  [500, 2, /^3 .* for a .*\(2 by g0, 1 by g1\).*; 1 .* 500 ?[uµ]s/],
+  [12_340, 1, /^3 [^(]*; 1 .* 12\.3 ms/],
+])('the message has the key, the count of each gateway and the length of %i µs', (length, gateways, pattern) => {
+  const requests = [0, 1, 2].map((i) => ({ at: 100_000, length, key: 'a', outcome: 'ok', by: `g${i % gateways}` }));
+  expect(verdictOn(requests, inAnyWindow(1, '1s')).message).toMatch(pattern);
 });

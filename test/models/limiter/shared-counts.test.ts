@@ -197,6 +197,20 @@ describe('a replicated store', () => {
     expect([499, 500].map((at) => (rig.until(at), admit(0, 0).value))).toMatchObject(['not-ready', { remaining: 8 }]);
   });
 
+  test('a gateway jumps to the epoch that a node tells it', () => {
+    const { left, admit } = replicated();
+    admit(1, 7);
+    expect(left()).toBe(8);
+  });
+
+  test('a failover does not refill the bucket', () => {
+    const { rig, nodes, left } = replicated();
+    rig.wait(100_000);
+    left(0, 5);
+    rig.crash(nodes[0]);
+    expect(left()).toBe(4);
+  });
+
   test('a replica ignores the admissions of a former primary', () => {
     const { rig, nodes, admit } = replicated();
     admit(1, 1);

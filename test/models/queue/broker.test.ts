@@ -242,3 +242,21 @@ test.each([
   [{ deadLetterQueue: null }, 'workQueue.deadLetterQueue'],
   [{ clock: 'wall', delivery: 'at-most-once' }, 'workQueue.clock'],
 ])('%j is rejected', (options, field) => expect(rejectedField(() => workQueue(options))).toBe(field));
+
+test.each([
+  [2, [2, 1]],
+  [undefined, [undefined, undefined]],
+])('with the capacity %s, its use is measured as %j', (capacity, levels) => {
+  const { rig, queue, publish, receive } = broker({ capacity });
+  [...'ab'].forEach((id) => publish(id));
+  const full = rig.gauge(queue, 'queue limit.busy');
+  rig.call(queue, 'acknowledge', receive());
+  expect([full, rig.gauge(queue, 'queue limit.busy')]).toEqual(levels);
+});
+
+test('the oldest undelivered message is tracked, and is 0 when there is none', () => {
+  const { rig, queue, publish, receive } = broker({ delivery: 'at-most-once' });
+  const steps = [() => publish('a'), () => publish('b'), receive, receive, () => publish('c')];
+  const oldest = steps.map((step) => (rig.wait(1), step(), rig.gauge(queue, 'queue.oldestAt')));
+  expect(oldest).toEqual([1, 1, 2, 0, 5].map((at) => ms(at)));
+});

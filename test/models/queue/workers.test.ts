@@ -342,3 +342,46 @@ describe('an autoscaler', () => {
     [{ instances: 0 }, undefined],
   ])('%j is rejected at %s', (options, field) => expect(rejectedField(() => scaling(options))).toBe(field));
 });
+
+test('a job that is cut off frees its core', () => {
+  const options = { grace: '10ms', serviceTime: constant(ms(100)), pause: constant(0) };
+  const { rig, worker, jobs } = working(
+    () => options,
+    (inner) => scalableWorker({ worker: inner }),
+  );
+  rig.wait(20);
+  for (const running of [false, true]) {
+    rig.call(worker, 'setRunning', { running });
+    rig.wait(20);
+  }
+  rig.until(150);
+  expect(jobs().slice(0, 2)).toEqual(['info 0-30', 'ok 40-140']);
+});
+
+test.each([
+  ['scalable', (worker) => scalableWorker({ worker })],
+  ['deployable', (worker) => deployableWorker({ worker, version: 'v' })],
+])('a %s worker runs after a restart, with new ids', (_, wrap) => {
+  const { rig, worker } = working(undefined, wrap);
+  rig.wait(15);
+  rig.restart(worker);
+  rig.wait(15);
+  expect(new Set(rig.operations.map(({ input }) => input)).size).toBe(2);
+});
+
+test('orders and reports are control messages, which faults of requests spare', () => {
+  const queue = { id: 'queue', index: 0 };
+  const worker = queueWorker({});
+  const actors = [
+    workQueue(),
+    scalableWorker({ worker }),
+    deployableWorker({ worker, version: 'v' }),
+    queueAutoscaler({ queue, workers: [queue], instances: 1, max: 1 }),
+  ];
+  expect(actors.map(({ controlMessages }) => controlMessages.join())).toEqual([
+    'health,depth',
+    'health,setRunning',
+    'health,deploy,report',
+    'health,scale',
+  ]);
+});
