@@ -90,6 +90,10 @@ export function withRunningEngine(bundle: string, folder: string): string {
   return code;
 }
 
+/** Replaces the names of the modules of `withRunningEngine` in Node's message with the names that the user has imported. */
+export const withEntryNames = (message: string): string =>
+  message.replaceAll(/(?<=module ')\.\/(\d+)\.mjs(?=')/g, (file, i) => ENTRY_POINTS[Number(i)]?.name ?? file);
+
 /**
  * If the path looks like an entry point in the sources or the build of a copy of this package, returns that entry point
  * and the copy's root.

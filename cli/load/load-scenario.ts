@@ -28,7 +28,14 @@ import { wasmPlugin } from './wasm-plugin.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
 import { inPackage, scenarioFile } from '../host/package-paths.ts';
-import { ENTRY_POINTS, hasPrograms, inFolder, entryPointPlugin, withRunningEngine } from './entry-points.ts';
+import {
+  ENTRY_POINTS,
+  hasPrograms,
+  inFolder,
+  entryPointPlugin,
+  withEntryNames,
+  withRunningEngine,
+} from './entry-points.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';
@@ -344,9 +351,7 @@ async function loading(path: string, load: () => Promise<unknown>): Promise<unkn
     return await load();
   } catch (error) {
     if (error instanceof ConfigError) throw error;
-    throw new Exit(
-      ExitCode.usage,
-      `${path}: ${(error as Error | null | undefined)?.message ?? `it threw ${inspect(error)}`}`,
-    );
+    const message = (error as Error | null | undefined)?.message ?? `it threw ${inspect(error)}`;
+    throw new Exit(ExitCode.usage, `${path}: ${withEntryNames(String(message))}`);
   }
 }

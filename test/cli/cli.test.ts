@@ -204,6 +204,11 @@ describe('the built command line', () => {
       `import { defineScenario } from 'orrery'; export default defineScenario({ name: 'X' });`,
       'scenario.name: got "X"',
     ],
+    [
+      'a missing export',
+      `import { fullJitter } from 'orrery/models'; fullJitter();`,
+      `'orrery/models' does not provide`,
+    ],
     ['an unknown subpath', `import 'orrery/engine';`, 'cannot resolve orrery/engine'],
   ])('a scenario file with %s exits with code 2 and one line @slow', (_what, text, message) => {
     const result = orrery('run', file('bad.ts', text));

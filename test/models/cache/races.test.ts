@@ -1,7 +1,15 @@
 /** Overlapping requests to a read-through cache and to a near cache. */
 import { describe, expect, test } from '@jest/globals';
 import { requestCalls } from '../../../models/server/request-calls.ts';
-import { cache, lru, nearCache, singleFlight, staleWhileRevalidate, xFetch } from '../../../models/index.ts';
+import {
+  cache,
+  lru,
+  nearCache,
+  refreshAhead,
+  singleFlight,
+  staleWhileRevalidate,
+  xFetch,
+} from '../../../models/index.ts';
 import { constant, ms } from '../../../sim/index.ts';
 import { rejectedField, repeat, Rig } from '../rig.ts';
 import { storeOn } from './stores.ts';
@@ -288,4 +296,8 @@ test('a write whose value cannot be read back succeeds, and is not cached', () =
   expect(start(0, 'ask', { op: 'write', value: 2 }).value).toEqual({ by: 'store' });
   Object.assign(store, { respond, failure: undefined });
   expect(read()).toEqual([2, 'miss']);
+});
+
+test('refresh-ahead shares loads only if it is asked to', () => {
+  expect([refreshAhead().shares, refreshAhead({ shares: true }).shares]).toEqual([false, true]);
 });

@@ -250,6 +250,7 @@ test.each([
   const { rig, queue, publish, receive } = broker({ capacity });
   [...'ab'].forEach((id) => publish(id));
   const full = rig.gauge(queue, 'queue limit.busy');
+  if (capacity !== undefined) expect([publish('c'), ...rig.counts(queue, 'queue.rejected')]).toEqual(['queue-full', 1]);
   rig.call(queue, 'acknowledge', receive());
   expect([full, rig.gauge(queue, 'queue limit.busy')]).toEqual(levels);
 });
