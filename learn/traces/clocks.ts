@@ -45,8 +45,8 @@ export function placeRoundedCalls(requests: readonly Request[]): void {
       let { end } = request;
       for (const attempt of attempts.toSorted((a, b) => a.start - b.start).reverse()) {
         const start = Math.max(request.start, end - durationOf(attempt));
-        attempt.start = start;
         attempt.end = start + durationOf(attempt);
+        attempt.start = start;
         if (areSequential) end = start;
       }
     }

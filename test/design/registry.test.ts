@@ -44,10 +44,10 @@ const HOMONYMS: Readonly<Record<string, readonly string[]>> = {
   'validation/consistency.ts': ['clients'],
 };
 
-test('no other file names a type, except the importer, which writes YAML', () => {
+test('no other file names a type, except the importer and the remedies, which write YAML', () => {
   const names = COMPONENT_TYPES.flatMap(({ name, key }) => [name, key]);
   const found = readdirSync('design', { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.ts') && !file.startsWith('components') && !file.startsWith('import'))
+    .filter((file) => file.endsWith('.ts') && !/^(components|import|remedies)/.test(file))
     .flatMap((file) => {
       const text = readFileSync(`design/${file}`, 'utf8');
       return names

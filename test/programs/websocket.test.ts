@@ -57,7 +57,7 @@ test('messages survive masks, fragments, control frames between them, and any sp
 /** Returns the actions of the writers. Each write is read at once, unless it starts with `~`. */
 function decoded(writes, { target = '/', world = {}, isLogged = true } = {}) {
   const actions = [];
-  const node = (id) => ({ id, world: { steps: {}, ...world } });
+  const node = (id) => ({ id, world: { steps: {}, behaviour: Behaviour.current, ...world } });
   const conversation = Object.assign(new Conversation(node('client'), node('server'), 80), { isLogged });
   const report = ({ verb, name, call, text }) => {
     if (!/^(receives|resumes)$/.test(verb)) actions.push([verb, name, call?.text, text].filter(Boolean).join(' | '));

@@ -19,11 +19,16 @@ import { literalText, released, releasedEntries } from './surface.ts';
 
 // No set of runs has every title, kind and code, so this reads the source. A text may be in any file.
 test('the source keeps the texts of findings @slow', () => {
-  const current = new Set();
-  for (const path of sourcePaths('.').filter(isProduct))
-    walk(parseModule(path, readFileSync(path, 'utf8')).program, (node) => current.add(literalText(node)));
-  const texts = releasedEntries('finding-texts.json', '0.5.0').flatMap(([, ofFile]) => ofFile);
-  expect(texts.filter((text) => !current.has(text))).toEqual([]);
+  const entries = releasedEntries('finding-texts.json', '0.5.0');
+  const missing = new Set(entries.flatMap(([, texts]) => texts));
+  // Parsing is slow, and most texts are still in the file that had them at their release.
+  const usual = new Set(entries.map(([path]) => path));
+  const paths = sourcePaths('.').filter(isProduct);
+  for (const path of paths.toSorted((a, b) => usual.has(b) - usual.has(a))) {
+    if (missing.size === 0) break;
+    walk(parseModule(path, readFileSync(path, 'utf8')).program, (node) => missing.delete(literalText(node)));
+  }
+  expect([...missing]).toEqual([]);
 });
 
 const nodes = ['a', 'b', 'c'].map((id) => ({ id, role: 'server', zone: id === 'b' ? 'z2' : 'z1', region: 'region-1' }));

@@ -122,7 +122,7 @@ describe('a violated check @slow', () => {
       expect(leadingCheck(outcome, check.check)).toBe(check);
       expect(headlineMarkup(outcome, check).text).toContain(type);
       expect([verdictTone(outcome), ...tones]).not.toContain('good');
-      expect(firstChart(check, []).title).toMatch(title);
+      expect(firstChart(outcome, check, []).title).toMatch(title);
       if (total) expect(sum(check.chart.values)).toBe(Number(total.exec(check.sentence)[1]));
     },
   );
@@ -192,7 +192,7 @@ test.each([
 checks: { ${checks} }`);
   expect(leadingCheck(outcome)?.status).toBe(status);
   expect([verdictTone(outcome), ...tones].includes('good')).toBe(status === undefined);
-  expect(firstChart(leadingCheck(outcome), [])).toBeUndefined();
+  expect(firstChart(outcome, leadingCheck(outcome), [])).toBeUndefined();
 });
 
 test.each(['crash', 'isolate'])('a cache shows the hit rate of its chart, and none during a fault: %s', (fault) => {
