@@ -36,7 +36,11 @@ export default {
   runner: 'jest-light-runner',
   testSequencer: '<rootDir>/test/runner/sequencer.mjs',
   roots: ['<rootDir>/test'],
-  modulePathIgnorePatterns: ['<rootDir>/test/compatibility/node_modules', '<rootDir>/test/compose/corpus/'],
+  modulePathIgnorePatterns: [
+    '<rootDir>/test/compatibility/node_modules',
+    '<rootDir>/test/compose/corpus/',
+    '<rootDir>/test/fixtures/',
+  ],
   testMatch: [`**/*.${suite}.ts`],
   setupFiles: [...SETUP, '<rootDir>/test/support/save-time.ts'],
   setupFilesAfterEnv: ['<rootDir>/test/support/time-limit.ts'],

@@ -153,8 +153,11 @@ describe('an unreliable network', () => {
       { kind: 'reorder', at: '1ms', for: '4s', probability: 0.3, window: '500ms' },
     ];
     const [server, client] = ['server', 'client'].map((role) => ({ main: 'short.mjs', args: [role] }));
-    const { lines } = await simulate(FOLDER, { server, client }, { faults, duration: '10s' });
-    expect(lines('server')).toHaveLength(40);
+    const accepted = async (options) =>
+      (await simulate(FOLDER, { server, client }, { faults, duration: '10s', ...options })).lines('server').length;
+    expect(await accepted()).toBe(40);
+    // A repro of 0.3.0 keeps its further connections.
+    expect(await accepted({ legacyTiming: true })).toBeGreaterThan(40);
   });
 
   test('a full window blocks the writer without a timeout, and all data arrives after the writer has exited', async () => {

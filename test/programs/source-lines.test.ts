@@ -4,7 +4,10 @@ import { skipLibraries } from '../../programs/call-log/libraries.ts';
 import { forwardingAt } from '../../programs/node/forwarding.ts';
 import { withSourceLine } from '../../explain/facts/headline.ts';
 import { withClearMessage } from '../../sim/run/clear-messages.ts';
+import { temporaryProjects } from './project.ts';
 import { simulate } from './simulate.ts';
+
+const project = temporaryProjects();
 
 // The position of the call is after the bar.
 test.each([
@@ -110,4 +113,12 @@ test.each([
     return { name, stack, packageFrame: stack[0] };
   });
   for (const { packageFrame } of skipLibraries(calls, frames)) expect(places[packageFrame]).toMatch(/^\*/);
+});
+
+test.each([
+  ['its source', {}, 'main.ts:5'],
+  ['the compiled file in a repro of 0.2.0', { legacyPrograms: true }, 'main.ts:1'],
+])('a printed stack trace has the lines of %s', async (_, options, place) => {
+  const folder = project({ 'main.ts': 'interface Row {\n  id: string;\n}\n\nconsole.error(new Error("failed"));' });
+  expect((await simulate(folder, { app: { main: 'main.ts' } }, options)).lines()[1]).toContain(place);
 });

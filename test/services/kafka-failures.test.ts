@@ -54,6 +54,16 @@ test('a fresh broker returns retriable errors, and closes a connection after ten
   expect(printed['5 closed']).toBe('606');
 });
 
+test('in a repro of 0.3.0, a killed broker does not wait for its session @slow', async () => {
+  expect((await run('restartOfOne', [down('k', 2, 3)], { legacyTiming: true })).content).toBe('[ab]');
+});
+
+test('in a repro of 0.3.0, a fresh broker responds at once, and keeps idle connections @slow', async () => {
+  const { response, printed } = await run('fresh', [], { duration: '700s', legacyTiming: true });
+  expect([0, 4].map((i) => response(i).error)).toEqual(['NONE', 'NONE']);
+  expect(printed['5 closed']).toBeUndefined();
+});
+
 // The first broker stops at the end of each case, so the content is that of the follower.
 test.each([
   [

@@ -61,6 +61,14 @@ withGo(
   300_000,
 );
 
+test.each([
+  ['501', {}],
+  ['250', { legacyBehaviour: true }],
+])('the mail server responds to a malformed sender with %s, given %j @slow', async (code, options) => {
+  const { lines } = await run('malformedSender', options);
+  expect(lines('app')[0].split(' ')[4]).toBe(code);
+});
+
 test.each([true, false])('AUTH is offered only on request: %s', (auth) => {
   expect(new Dialogue('mail', false, auth).respond('EHLO app').includes('AUTH')).toBe(auth);
 });

@@ -201,3 +201,25 @@ withServer(
   },
   TIMEOUT,
 );
+
+withServer.each([
+  ['is trusted', {}, 'connected'],
+  ['is not trusted in a repro of 0.6.0', { legacyDesigns: true }, 'SELF_SIGNED_CERT_IN_CHAIN'],
+  ['declines TLS in a repro of 0.5.0', { legacyRoutes: true }, 'The server does not support SSL connections'],
+])(
+  'if a client has its own certificate authority, the server %s @slow',
+  async (_, options, line) => expect((await run('ownAuthority', options)).lines('app')).toEqual([line]),
+  TIMEOUT,
+);
+
+withServer.each([
+  ['after its recovery', {}, '57P03'],
+  ['at once in a repro of 0.3.0', { legacyTiming: true }, 'connected'],
+])(
+  'a killed server admits clients %s @slow',
+  async (_, options, first) => {
+    const faults = [{ kind: 'kill', node: 'db', at: '1s', for: '100ms' }];
+    expect((await run('afterRestart', { faults, ...options })).lines('app')).toEqual([first, 'connected']);
+  },
+  TIMEOUT,
+);

@@ -138,7 +138,12 @@ interface Ask {
  * Runs n1 … n3 in the east and n4 … n6 in the west, with three replicas in each data centre, and returns their final
  * states.
  */
-function stored(script: (ask: Ask) => Flow, options: Partial<CassandraOptions> = {}, faults: readonly Fault[] = []) {
+function stored(
+  script: (ask: Ask) => Flow,
+  options: Partial<CassandraOptions> = {},
+  faults: readonly Fault[] = [],
+  legacyDesigns = false,
+) {
   const states = statesAfter<CassandraState, CassandraProtocol>({
     duration: s(6),
     place(world, nodes) {
@@ -151,6 +156,7 @@ function stored(script: (ask: Ask) => Flow, options: Partial<CassandraOptions> =
     },
     script: (told) => script(asking(told)),
     faults,
+    legacyDesigns,
   });
   return [...states.values()];
 }
@@ -231,14 +237,15 @@ describe('the store', () => {
     expect(said).toEqual(['ok', 'west', 'no-quorum']);
   });
 
+  const west = networkTopologyStrategy({
+    copies: { west: 3 },
+    places: Object.fromEntries(
+      ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'].map((id, i) => [id, { datacentre: i < 3 ? 'east' : 'west', rack: id }]),
+    ),
+  });
+
   test('a write at ANY succeeds once a hint is stored, and is readable after hinted handoff', () => {
     const said: unknown[] = [];
-    const west = networkTopologyStrategy({
-      copies: { west: 3 },
-      places: Object.fromEntries(
-        ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'].map((id, i) => [id, { datacentre: i < 3 ? 'east' : 'west', rack: id }]),
-      ),
-    });
     stored(
       function* (ask) {
         yield* ask.until(ms(500));
@@ -252,6 +259,19 @@ describe('the store', () => {
       [apart(ms(400), s(1.5))],
     );
     expect(said).toEqual(['unavailable', 'ok', 'c']);
+  });
+
+  test.each([
+    ['succeeds with a hint', false, 'ok'],
+    ['fails in a repro of 0.6.0', true, 'no-quorum?'],
+  ])('a write at ANY whose replicas all time out %s', (_, legacyDesigns, expected) => {
+    const said = [];
+    const script = function* (ask) {
+      yield* ask.until(ms(500));
+      said.push(yield* ask.write(1, 'a', 'ANY'));
+    };
+    stored(script, { strategy: west }, [apart(ms(400), s(4))], legacyDesigns);
+    expect(said).toEqual([expected]);
   });
 
   test('delivers hints to replicas that return within the hint window', () => {

@@ -29,10 +29,17 @@ export interface ReportedStore<P> {
   readonly place: (world: WorldBuilder, nodes: readonly NodeRef<P>[]) => void;
   readonly script: (told: Reported<P>) => Flow;
   readonly faults: readonly Fault[];
+  readonly legacyDesigns?: boolean;
 }
 
 /** Returns the final state of each node that is up at the end of the run. */
-export function statesAfter<S, P>({ duration, place, script, faults }: ReportedStore<P>): ReadonlyMap<string, S> {
+export function statesAfter<S, P>({
+  duration,
+  place,
+  script,
+  faults,
+  legacyDesigns,
+}: ReportedStore<P>): ReadonlyMap<string, S> {
   const states = new Map<string, S>();
   const problems: unknown[] = [];
   const scenario = defineScenario({
@@ -65,7 +72,7 @@ export function statesAfter<S, P>({ duration, place, script, faults }: ReportedS
     expect: holds(),
     recovery: false,
   });
-  run(scenario, { seed: 'script' });
+  run(scenario, { seed: 'script', legacyDesigns });
   expect(problems).toEqual([]);
   return states;
 }

@@ -19,6 +19,7 @@ export const mistyped = paying(['http://pay/charges'], 'body.order');
 export const unmatched = paying(['http://pay/refunds/12']);
 export const unknown = paying(['http://api.other.test/']);
 export const mailing = () => ({ programs: { mail, app: { main: 'mail.mjs' } }, checks: mailbox });
+export const malformedSender = () => ({ programs: { mail, app: { main: 'mail.mjs', args: ['a'] } } });
 export const go = () => ({
   programs: { mail, pay: stub(), app: { main: '../../go/network', args: ['outside'] } },
   checks: mailbox,

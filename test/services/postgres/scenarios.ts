@@ -1,7 +1,7 @@
 /** The scenarios of postgres.test.ts. */
 import { fileURLToPath } from 'node:url';
 import { databasesIn } from '../../../programs/clients/load/databases.ts';
-import { finalState, machinesIn, postgres } from '../../../entries/programs.ts';
+import { finalState, machinesIn, postgres, testAuthority } from '../../../entries/programs.ts';
 import { constant, defineScenario, holds, ms, run } from '../../../sim/index.ts';
 
 const TWICE = 'select order_id, count(*) from charges group by 1 having count(*) > 1';
@@ -93,3 +93,11 @@ export const overTimeout = running(['set statement_timeout = 1', HEAVY]);
 export const withinTimeout = running(["set statement_timeout = '1h'", HEAVY]);
 export const growing = running(GROWING);
 export const growingEmbedded = running(GROWING, 'pglite');
+
+const loggingIn =
+  (...args) =>
+  () => ({
+    programs: { db: postgres(), app: { main: 'logins.cjs', args: args.map((one) => JSON.stringify(one)) } },
+  });
+export const ownAuthority = loggingIn({ ca: testAuthority('other').cert }, 100);
+export const afterRestart = loggingIn(false, 1_200, 1_500);
