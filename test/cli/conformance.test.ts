@@ -1,4 +1,7 @@
-/** Gives every outcome to every command, and requires the same status in JSON, in JUnit and in the exit code. */
+/**
+ * Gives every outcome to every command, and requires the same status in JSON, in JUnit and in the exit code. Each exit
+ * code has a test with a process, and so have signals and endless loops. The other combinations run in this thread.
+ */
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,12 +50,20 @@ async function orrery(cwd, line) {
   return { code, ...output };
 }
 
+/** This thread cannot change its folder, so the files get absolute paths. */
+async function inThread(cwd, line) {
+  const args = line.split(' ').map((word) => word.replace(/[\w-]+\.(mjs|yaml|xml|html)$/, (name) => join(cwd, name)));
+  const folder = /^(run|search)$/.test(args[0]) ? ['--out', cwd] : [];
+  const { code, out, err } = await attempt([...args, ...folder]);
+  return { code, out: out.join('\n'), err };
+}
+
 const read = (cwd, name) => readFileSync(join(cwd, name), 'utf8');
 
 /** Returns the JSON of the command, or of its last run. */
-async function expectStatus(status, cwd, line, exitCode = EXIT_CODES[status]) {
+async function expectStatus(status, cwd, line, { exitCode = EXIT_CODES[status], invoke = inThread } = {}) {
   const hasJunit = /^(run|replay|search) /.test(line);
-  const { code, out, err } = await orrery(cwd, `${line} --json${hasJunit ? ' -r junit=junit.xml' : ''}`);
+  const { code, out, err } = await invoke(cwd, `${line} --json${hasJunit ? ' -r junit=junit.xml' : ''}`);
   const json = JSON.parse(out);
   const last = json.runs?.at?.(-1) ?? json;
   expect({ code, status: last.report.status, err }).toEqual({ code: exitCode, status, err });
@@ -63,6 +74,7 @@ async function expectStatus(status, cwd, line, exitCode = EXIT_CODES[status]) {
   return { ...last, runs: json.runs, err };
 }
 
+const PROCESS = { invoke: orrery };
 const codesOf = ({ warnings = [] }) => warnings.map(({ code }) => code);
 
 describe('an error before any run', () => {
@@ -109,6 +121,7 @@ describe.each([
       'error',
       project({ ...DRAFTS, ...ticks('for (;;);') }),
       `${line} --timeout 2s`,
+      PROCESS,
     );
     expect(error).toMatch(/n1 .*ticks\.mjs:4/);
   });
@@ -116,13 +129,17 @@ describe.each([
   test('reports an interruption', async () => {
     const handler = `if (state.ticks === 1) process.kill(process.pid, 'SIGINT');
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)`;
-    await expectStatus('interrupted', project({ ...DRAFTS, ...ticks(handler) }), line);
+    await expectStatus('interrupted', project({ ...DRAFTS, ...ticks(handler) }), line, PROCESS);
   });
 });
 
-test.each(['journey', 'predict', 'export --format csv'])('%s stops a slow run @slow', async (command) => {
+test.each([
+  ['journey', orrery],
+  ['predict', inThread],
+  ['export --format csv', inThread],
+])('%s stops a slow run @slow', async (command, invoke) => {
   const cwd = project({ 'long.yaml': DRAFTS['drafts.yaml'].replace('5s', '1h').replace('20/s', '200/s') });
-  expect((await orrery(cwd, `${command} long.yaml --timeout 1ms`)).code).toBe(EXIT_CODES.undecided);
+  expect((await invoke(cwd, `${command} long.yaml --timeout 1ms`)).code).toBe(EXIT_CODES.undecided);
 });
 
 describe('lost work @slow', () => {
@@ -183,21 +200,23 @@ describe('a repeated run @slow', () => {
 
   test('has the outcome of its replay, and the index keeps the earlier report', async () => {
     const cwd = project(ticks('', 3));
-    const { page, pagePath } = await expectStatus('failed', cwd, 'run ticks.mjs -r html');
+    const { page, pagePath } = await expectStatus('failed', cwd, 'run ticks.mjs -r html', PROCESS);
     expect(existsSync(join(cwd, pagePath))).toBe(true);
-    expect((await expectStatus('failed', cwd, 'replay last', 0)).replay.outcome).toBe('identical');
+    expect((await expectStatus('failed', cwd, 'replay last', { ...PROCESS, exitCode: 0 })).replay.outcome).toBe(
+      'identical',
+    );
     writeFileSync(join(cwd, 'ticks.mjs'), ticks()['ticks.mjs']);
-    const { replay, err } = await expectStatus('passed', cwd, 'replay last', 5);
+    const { replay, err } = await expectStatus('passed', cwd, 'replay last', { ...PROCESS, exitCode: 5 });
     expect(replay.outcome).toBe('passes now');
     expect(read(cwd, 'junit.xml')).toContain('replay: passes now');
     expect(err).toContain('orrery search ticks.mjs --from orrery-report/last.repro.json');
-    await expectStatus('passed', cwd, 'run ticks.mjs -r html --seed 2');
+    await expectStatus('passed', cwd, 'run ticks.mjs -r html --seed 2', PROCESS);
     expect(read(cwd, 'orrery-report/index.html')).toContain(`href="${page}"`);
   });
 
   test('is exported up to its exception', async () => {
     const cwd = project(ticks('if (state.ticks === 3) throw new Error()'));
-    await expectStatus('error', cwd, 'run ticks.mjs');
+    await expectStatus('error', cwd, 'run ticks.mjs', PROCESS);
     for (const format of ['perfetto', 'otlp']) {
       const { code, out, err } = await orrery(cwd, `export orrery-report/last.repro.json --format ${format}`);
       expect([code, err, typeof JSON.parse(out)]).toEqual([0, expect.not.stringContaining('warning'), 'object']);

@@ -84,6 +84,12 @@ function search(...args: string[]): { code: number | null; out: string; err: str
   return { code: status, out: stdout, err: stderr };
 }
 
+/** Searches in this thread, for a case that needs no signal, no limit of memory and no worker that hangs. */
+async function searchHere(file, ...args) {
+  const { code, out, err } = await attempt(['search', join(folder, file), ...args]);
+  return { code, out: out.join('\n'), err };
+}
+
 /**
  * Sends the signal twice after the search reports a finding. Returns the exit code, or null if the process was killed.
  */
@@ -127,8 +133,15 @@ describe('a search', () => {
     },
   );
 
-  test('reports a call of process.exit like any other scenario error @slow', () => {
-    const { code, out } = search('leaves.ts', ...common, '--schedules', '50', '--out', 'leaves');
+  test('reports a call of process.exit like any other scenario error @slow', async () => {
+    const { code, out } = await searchHere(
+      'leaves.ts',
+      ...common,
+      '--schedules',
+      '50',
+      '--out',
+      join(folder, 'leaves'),
+    );
     expect(code).toBe(1);
     expect(out).toContain('✗ the run ends without an error: Error: process.exit(#) would end');
   });
@@ -191,8 +204,8 @@ describe('a search', () => {
     expect(readdirSync(out)).toContain('beats-x-crashes-random.search.html');
   });
 
-  test('does not start queued schedules after its time is up @slow', () => {
-    const { out } = search('slow.ts', ...common, '--time', '700ms', '--json');
+  test('does not start queued schedules after its time is up @slow', async () => {
+    const { out } = await searchHere('slow.ts', ...common, '--time', '700ms', '--json', '--out', join(folder, 'slow'));
     expect((JSON.parse(out) as SearchFile).schedules).toBeLessThanOrEqual(1);
   });
 
@@ -225,8 +238,18 @@ describe('a search', () => {
     for (const out of ['timed', 'cut']) expect(fileIn(out, 'network')).toMatchObject({ broke: 0, findings: [] });
   }, 100_000);
 
-  test('gives each run that reproduces a failure its own timeout @slow', () => {
-    search('steady.ts', ...common, '--bail', '--timeout', '2s', '--pages', 'quick', '--out', 'steady');
+  test('gives each run that reproduces a failure its own timeout @slow', async () => {
+    await searchHere(
+      'steady.ts',
+      ...common,
+      '--bail',
+      '--timeout',
+      '2s',
+      '--pages',
+      'quick',
+      '--out',
+      join(folder, 'steady'),
+    );
     expect(fileIn('steady').findings).toMatchObject([{ property: 'n1 is never down', repro: {} }]);
   });
 
@@ -238,8 +261,9 @@ describe('a search', () => {
     expect(err).toMatch(/orrery: output: got .*it is a folder/);
   });
 
-  test('has no more workers than schedules @slow', () => {
-    expect(search('sound.ts', '--schedules', '1', '--jobs', '100').err).toContain('· 1 schedule · 1 worker\n');
+  test('has no more workers than schedules @slow', async () => {
+    const { err } = await searchHere('sound.ts', '--schedules', '1', '--jobs', '100', '--out', join(folder, 'few'));
+    expect(err).toContain('· 1 schedule · 1 worker\n');
   });
 
   test('stops on Ctrl-C during the determinism check @slow', async () => {

@@ -14,7 +14,7 @@ const write = (name: string, text: string): void => writeFileSync(join(folder, n
 write(
   'idle.ts',
   `import { always, defineScenario, holds } from 'orrery';
-const delay = Number(process.env.DELAY);
+const delay = Number(process.env.DELAY ?? 0);
 export default defineScenario({
   name: 'idle', question: 'Do the nodes stay up?', duration: '4s', recovery: false, expect: holds(),
   build({ world }) {
@@ -35,6 +35,7 @@ export default defineScenario({
   checks: () => [always('no exit', ({ nodes }) => nodes.every(({ state }) => !state?.exitCode))],
 });`,
 );
+const FLAGS = '--seed x --profile crashes --strategy random --json --pages quick';
 const APP = `setTimeout(() => { throw new Error('out of tea'); }, 500);`;
 
 /** Returns whether the first announced repro has fewer faults now than its notice says. */
@@ -45,7 +46,7 @@ function hasShrunk(err) {
 
 /** With `signal`, it is sent as soon as shrinking has removed a fault. */
 async function search(line: string, signal?: NodeJS.Signals) {
-  const args = `search ${line} --seed x --profile crashes --strategy random --json --pages quick`.split(' ');
+  const args = `search ${line} ${FLAGS}`.split(' ');
   const env = { ...process.env, DELAY: signal === undefined ? '0' : '200' };
   const child = startOrrery(args, { cwd: folder, env });
   let out = '';
@@ -83,7 +84,15 @@ test('an extended search equals a longer one, with any number of workers @slow',
     ['--schedules 5', '--schedules'],
     ['--budget 7', '--budget'],
   ] as const)
-    expect(await search(`idle.ts --out more --resume ${flags}`)).toMatchObject({
+    expect(
+      await attempt([
+        'search',
+        join(folder, 'idle.ts'),
+        '--out',
+        join(folder, 'more'),
+        ...`${FLAGS} --resume ${flags}`.split(' '),
+      ]),
+    ).toMatchObject({
       code: 2,
       err: expect.stringContaining(name),
     });
