@@ -8,20 +8,22 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { DURATIONS, DURATIONS_FILE, nameOf } from './durations.mjs';
 
-/** The seconds that a folder's `*.test.ts` files may take in `./.ci/run` on two cores. Two workers have 4,800 in 40 minutes. */
+/**
+ * The seconds that a folder's `*.test.ts` files may take if `./.ci/run` is to end within 35 minutes on two cores. Four
+ * workers share those cores, so a file takes about twice as long as it does alone.
+ */
 const BUDGETS = {
-  cli: 900,
-  programs: 700,
-  services: 500,
-  design: 400,
-  models: 350,
-  search: 300,
+  cli: 1400,
+  design: 800,
+  programs: 450,
+  services: 350,
   reports: 300,
-  scenarios: 250,
-  compose: 100,
-  go: 150,
-  check: 100,
+  models: 300,
+  search: 225,
+  scenarios: 150,
   testing: 100,
+  go: 100,
+  check: 75,
   others: 650,
 };
 const MIN_RECORDED_SECONDS = 10;
