@@ -130,6 +130,7 @@ const storeOptions = (
   timeout: valueOf(onlyCall(component), CALL_TIMEOUT),
 });
 
+/** Rejects each of these fields that differs from its default. */
 const unsupported = (component: Component, fields: readonly Field[], reason: string): readonly Inconsistency[] =>
   fields.flatMap((one) =>
     problemIf(valueOf(component, one) !== one.fallback, pathTo(component, one), `${reason}; remove \`${one.name}\``),
@@ -170,6 +171,10 @@ const REDIS: Preset = {
   ],
 };
 
+/**
+ * A cache has three forms, which share these traits. Without `calls`, it is `CACHE`, and its callers fill it. With a
+ * call to a store, it is `READ_THROUGH`, or `WRITE_BACK` under that write policy. `formOf` chooses.
+ */
 const COMMON: Omit<ComponentType, 'build'> = {
   ...term('cache', { synonyms: ['redis', 'memcached'] }),
   description:
@@ -227,6 +232,7 @@ const readThroughProblems = (cache: Component, design: Validation): readonly Inc
   ),
 ];
 
+/** It loads a missing key from its store, and passes each write on before it responds. */
 const READ_THROUGH: ComponentType = {
   ...COMMON,
   probes: {},
@@ -334,6 +340,7 @@ export const CACHE: ComponentType = {
   },
 };
 
+/** A cache with `hit rate` needs to know its share of the keys. A node that `scale` adds takes it from the ring that it joins. */
 function hitRateOptions(component: Component, site: Site, index: number): HitRateOptions {
   const hitRate = valueOf(component, HIT_RATE);
   if (hitRate === undefined) return {};

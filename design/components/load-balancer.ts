@@ -161,8 +161,10 @@ const OUTLIER_DETECTION = field(
 
 const NO_HEALTH_CHECKS = 'the load balancer makes no health checks; set `health check: every 5s`';
 
+/** The parser turns `outlier detection: no` into a record with this single key. */
 const isOff = (values: Values): boolean => values['isOff'] === true && Object.keys(values).length === 1;
 
+/** Without `outlier detection`, the model's own simple rule applies. With it, every option follows Envoy. */
 function passiveOptions(component: Component): Pick<LoadBalancerOptions<never, never>, 'passive'> {
   const values = valueOf(component, OUTLIER_DETECTION);
   // The preferred backends may be the majority, and traffic leaves them only if they can all be ejected.
@@ -185,6 +187,7 @@ function passiveOptions(component: Component): Pick<LoadBalancerOptions<never, n
   };
 }
 
+/** Warns about settings under which no backend is ever ejected, or which have nothing to act on. */
 function outlierWarnings(component: Component, design: Validation): readonly Inconsistency[] {
   const values = valueOf(component, OUTLIER_DETECTION);
   if (values === undefined || isOff(values)) return [];
@@ -209,6 +212,7 @@ function outlierWarnings(component: Component, design: Validation): readonly Inc
   ];
 }
 
+/** Comparing success rates needs a timer on each instance, whose ticks count towards the limits of a run. */
 function usage(component: Component, { run }: Design): readonly Usage[] {
   const values = valueOf(component, OUTLIER_DETECTION);
   if (values === undefined || isOff(values) || !valueOf({ values }, SUCCESS_RATE)) return [];
@@ -222,6 +226,7 @@ function usage(component: Component, { run }: Design): readonly Usage[] {
   ];
 }
 
+/** Health checks run only if the design gives their interval, which is also their default timeout. */
 function activeOptions(component: Component): Pick<LoadBalancerOptions<never, never>, 'active'> {
   const interval = valueOf(component, HEALTH_CHECK);
   if (interval === undefined) return {};
@@ -274,6 +279,7 @@ function backupProblems(component: Component, design: Validation): readonly Inco
   ]);
 }
 
+/** Puts the backends of `backup` on a second priority level, which gets traffic only while the first has none available. */
 function backupPriorities(
   component: Component,
   callees: readonly Component[],
@@ -322,6 +328,7 @@ export const LOAD_BALANCER: ComponentType = {
   },
   usage,
   optimism(component, all) {
+    // A balancer that sets `retries` also retries the errors of writes, which is then the default that can hide a failure.
     const optimism = retriesFailures(RETRY_ON, 'retried', component, all);
     if (optimism === undefined || !setsRetries(component)) return optimism;
     return { ...optimism, on: 'errors', off: 'read errors', claim: 'retries the errors of writes' };
@@ -366,6 +373,7 @@ export const LOAD_BALANCER: ComponentType = {
         ...activeOptions(component),
         ...passiveOptions(component),
         ...defined({
+          // A controller adds and removes instances during the run, so the list of backends changes.
           discovery: callees.some(isControlled) || undefined,
           priorities:
             preference === undefined

@@ -115,6 +115,7 @@ const LIMIT_CLOCK = {
 
 const isBucket = (gate: Component): boolean => valueOf(gate, ALGORITHM).endsWith('bucket');
 const isShared = (gate: Component): boolean => valueOf(gate, COUNTERS) === 'shared';
+/** Whether the limit changes during the run, through steps in `rate` or an action `set limit`. */
 const isAdjusted = (gate: Component): boolean =>
   valueOf(gate, RATE)?.later !== undefined || actionsOn(gate, SET_LIMIT).length > 0;
 
@@ -144,12 +145,14 @@ function policyOf(gate: Component, site: Site): LimiterPolicy<unknown> {
   return policies[valueOf(gate, ALGORITHM)]() as LimiterPolicy<unknown>;
 }
 
+/** Returns the key under which a request is counted. Without `per`, all requests share one limit. */
 function keyOptionOf(gate: Component, { use }: Topology): Pick<AdmittedRateOptions, 'keyOf'> {
   const per = valueOf(gate, PER);
   if (per === undefined) return {};
   return { keyOf: use({ requestKey }).requestKey(per === 'user' && !isBuiltWith(gate, 'limitsPerUser') ? 'key' : per) };
 }
 
+/** Returns the later limits: first the steps of `rate`, then the actions. They are not sorted by time. */
 const changesOf = (gate: Component): readonly (readonly [at: Micros, limit: RateLimit])[] => [
   ...(valueOf(gate, RATE).later ?? []),
   ...actionsOn(gate, SET_LIMIT).map((one) => [valueOf(one, ACTION_AT), valueOf(one, NEW_LIMIT)] as const),
@@ -165,6 +168,7 @@ function ownLimit(gate: Component): AdmittedRateOptions['limit'] {
   return isBucket(gate) ? { ...highest, burst: burst + Number(valueOf(gate, ALGORITHM) === 'leaky bucket') } : highest;
 }
 
+/** `rate limit: kept` compares the admitted requests with the limiter's own settings. Any other target is a limit of its own. */
 function limitCheck(subject: Subject): Check {
   const { component: gate, name, target } = subject;
   const changes = changesOf(gate).map(([at, limit]) => ({ at, ...limit }));
@@ -257,6 +261,7 @@ export const RATE_LIMITER: ComponentType = {
   },
   calls: { count: 'exactly one' },
   probes: { needs: () => true, failsOver: false },
+  // A long window or a large burst can admit a whole short run, although the load is above the rate.
   hasReserve: (component) =>
     valueOf(component, RATE).per > s(1) || (valueOf(component, BURST) ?? 0) > valueOf(component, RATE).rate,
   actions: [setLimit],
@@ -278,6 +283,7 @@ export const RATE_LIMITER: ComponentType = {
     const forwarding = isReplicated
       ? ({ routing: 'failover', timeout: valueOf(call, CALL_TIMEOUT) } as const)
       : defined({ timeout: givenValue(call, CALL_TIMEOUT) });
+    // There are three models: one whose limit can change, one with local counters, and one with a shared store.
     if (isAdjusted(component))
       return asNode({ actor: use.adjustableLimiter<ComponentProtocol>({ target, limit, ...forwarding }) });
     const common = { target, ...forwarding, ...keyOptionOf(component, site) };

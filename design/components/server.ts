@@ -106,6 +106,7 @@ export const SERVER: ComponentType = {
     const node = hasLifecycle(component, site)
       ? buildInstance(component, site, index, sessions)
       : asNode(use.serverNode(serverOptions(component, site, sessions)));
+    // A failed liveness probe or a lack of memory kills an instance, so it needs a supervisor that restarts it.
     if (!isControlled(component) && !isSet(component, MEMORY_PER_REQUEST)) return node;
     const first = valueOf(component, RESTART_BACKOFF);
     const immediate = valueOf(component, FIRST_RESTART) === 'immediate';
@@ -113,6 +114,7 @@ export const SERVER: ComponentType = {
   },
 };
 
+/** Whether an instance can be starting, draining or replaced. Other servers get a simpler model. */
 const hasLifecycle = (component: Component, site: Site): boolean =>
   isControlled(component) ||
   releaseOf(component, site.components.values()) !== undefined ||

@@ -117,6 +117,7 @@ const GRACE_PERIOD = field(
   },
 );
 
+/** Whether an instance can be stopped on purpose. Only then does a grace period matter; a fault gives none. */
 const isEverStopped = (workers: Component, all: Iterable<Component>): boolean =>
   isScaled(workers) || releaseOf(workers, all) !== undefined;
 
@@ -233,6 +234,7 @@ export const WORKERS: ComponentType = {
   },
 };
 
+/** A `lock` and an `inbox` each need callees of certain types, and an inbox allows no other call. */
 function validate(component: Component, design: Validation): readonly Inconsistency[] {
   const needs = (cause: Field, type: string, purpose: string): readonly Inconsistency[] =>
     design.valuesOf(component, cause).length === 0 ? [] : design.missingCallee(component, type, purpose, cause);
@@ -259,6 +261,7 @@ function validate(component: Component, design: Validation): readonly Inconsiste
   );
 }
 
+/** With a `queue`, a worker runs its messages. Without one, it starts its own jobs until shortly before the run ends. */
 function buildPlain(component: Component, site: Site): AnyNodeOptions {
   const queue = valueOf(component, SOURCE_QUEUE);
   const resource = valueOf(component, LOCK);

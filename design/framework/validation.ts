@@ -95,6 +95,7 @@ export class Validation {
     return [...all].filter((value) => value !== undefined) as NonNullable<T>[];
   }
 
+  /** Whether the field has an error of its own. A rule then says nothing about it, instead of reporting it as missing. */
   isUnparsed(component: Component, { key }: Term): boolean {
     return this.unparsed.has(pathTo(component), key);
   }

@@ -46,6 +46,7 @@ const fallbackError: Rule = (name, caller, call, design) => {
     : callee.type.rejectCaller?.(caller, callee, design);
 };
 
+/** `holding` names another callee, whose pooled connection stays taken during this call. */
 const holdingError: Rule = (name, caller, call, design) => {
   const others = caller.calls.filter(({ to }) => to !== call.to);
   const held = others.filter(({ to }) => to === name);
@@ -60,6 +61,7 @@ const holdingError: Rule = (name, caller, call, design) => {
   return hasPool ? undefined : `the call to "${name}" has no connection pool; set its \`pool\``;
 };
 
+/** The endpoint may belong to any component behind the callee. If one of them did not parse, its own error is enough. */
 const endpointError: Rule = (name, _caller, call, design) => {
   const reached = new Set([design.components.get(call.to) as Component]);
   for (const one of reached) {

@@ -44,6 +44,7 @@ function callListProblems(component: Component, design: Validation): readonly In
   return calls.flatMap((call) => callProblems(component, call, design));
 }
 
+/** The first failed rule ends the validation of a call, because the later ones depend on it. */
 function callProblems(caller: Component, call: CallDesign, design: Validation): readonly Inconsistency[] {
   const path = pathToCall(caller, call);
   const callee = design.components.get(call.to);
