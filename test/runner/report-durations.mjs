@@ -51,6 +51,8 @@ for (const [name, seconds] of longestFirst(folders))
   print(seconds, `${name}: ${seconds > BUDGETS[name] ? 'OVER' : 'within'} its budget of ${BUDGETS[name]} s`);
 
 if (values.update) {
+  const foreign = Object.keys(files).find((name) => name.startsWith('..'));
+  if (foreign !== undefined) throw new Error(`${foreign} is not in this checkout. Update from its own reports.`);
   const long = longestFirst({ ...DURATIONS, ...files }).filter(([, seconds]) => seconds >= MIN_RECORDED_SECONDS);
   const rounded = Object.fromEntries(long.map(([name, seconds]) => [name, Math.round(seconds)]));
   writeFileSync(DURATIONS_FILE, `${JSON.stringify(rounded, null, 2)}\n`);
