@@ -39,7 +39,7 @@ export function defaultsFor({ values }: Preset, component: ComponentDesign): Val
   const applied = values
     .filter(({ unless }) => unless === undefined || !isOn(unless, component))
     .filter(({ when }) => when === undefined || isOn(when, component))
-    .filter(({ isSince08 }) => !(isSince08 && !isBuiltWith(component, 'laterPresetSettings')));
+    .filter(({ isSince08 }) => isSince08 !== true || isBuiltWith(component, 'laterPresetSettings'));
   return Object.fromEntries(
     applied.map(({ field, text }) => [field.key, field.keywords?.[text] ?? field.type.parse(text)]),
   );

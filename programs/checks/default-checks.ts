@@ -138,7 +138,7 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
         };
         const isJudged = hasSessions(run) && [...cluster.running.values()].every(({ gap }) => gap === undefined);
         // A repro of 0.3.0 or earlier keeps its verdicts.
-        const isDefault = !(hasOwnChecks || !hasChange(world.behaviour, 'defaultChecksFail'));
+        const isDefault = !hasOwnChecks && hasChange(world.behaviour, 'defaultChecksFail');
         const verdicts = new Map(
           [...CHECKS, ...(isJudged ? SESSION_CHECKS : [])].map((one) => [one.option, evaluate(run, one, isDefault)]),
         );

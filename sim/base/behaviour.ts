@@ -198,7 +198,7 @@ const LAST_WITHOUT = {
   supersededDenials: Behaviour.v0_6,
   /** A sign-up adopts a required mail domain, and drops a route that registers clients. */
   signUpCorrections: Behaviour.v0_6,
-  /** A search tells writes by their effects, not by their names. */
+  /** A search recognises writes by their effects, not by their names. */
   observedWrites: Behaviour.v0_6,
   /** A TLS client with its own `ca` trusts a simulated service. */
   trustedServices: Behaviour.v0_6,

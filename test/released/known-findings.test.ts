@@ -17,7 +17,7 @@ import { sourcePaths } from '../tidy/source-tree.ts';
 import { walk } from '../tidy/syntax.ts';
 import { literalText, released, releasedEntries } from './surface.ts';
 
-// No set of runs has every title, kind and code, so this reads the source. A text may be in any file.
+// No set of runs has every title, kind and code, so this reads the source. A string may be in any file.
 test('the source keeps the texts of findings @slow', () => {
   const entries = releasedEntries('finding-texts.json', '0.5.0');
   const missing = new Set(entries.flatMap(([, texts]) => texts));

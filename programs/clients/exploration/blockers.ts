@@ -49,7 +49,7 @@ function clearestAttempt({ attempts, service, route }: Operation): Attempt | Pic
   const answered = attempts.filter(({ exchange }) => own.includes(exchange));
   const last = answered.at(-1) ?? { exchange: own.at(-1) as Exchange };
   const named = answered.findLast((one) => one.rejectedFields.length > 0);
-  // A field is no longer the obstacle if a later attempt has passed its check.
+  // If a later attempt has passed the check of the rejected field, that attempt shows the obstacle.
   const further = named && answered.slice(answered.indexOf(named) + 1).findLast((one) => isFurther(one, named));
   return last.exchange.status === 429 ? last : (further ?? named ?? last);
 }

@@ -43,7 +43,7 @@ test('a reader that shares a load has one more sentence', () => {
 test.each([
   ['ignore', 'ignore', 1],
   ['invalidate', 'drop', 0],
-])('a write with %s or %s is told', (ofCache, onWrite, count) => {
+])('a write with %s or %s is reported', (ofCache, onWrite, count) => {
   expect(narrated((store) => cache({ ...SIZE, store, onWrite: ofCache })).say('put', { value: 1 })).toEqual(
     naming(KEY),
   );

@@ -112,7 +112,7 @@ describe('a request', () => {
     expect(store.calls).toEqual([]);
   });
 
-  test('that adds to a text is rejected', () => {
+  test('that adds to a string is rejected', () => {
     const { start, put } = behind();
     put('text');
     expect(start('add', { by: 1 }).value).toBe('not-a-number');
@@ -166,7 +166,7 @@ describe('the journal', () => {
     expect([flush(), store.data]).toEqual(['get cas', { k: 7, b: 3 }]);
   });
 
-  test('keeps a flushed key dirty while the disk has no room for its marker', () => {
+  test('keeps a flushed key dirty while the disk has no space for its marker', () => {
     const { rig, front, put, flush } = behind({ journal: true });
     put(2);
     rig.inject(diskFull, { node: 'front', for: '150ms' });

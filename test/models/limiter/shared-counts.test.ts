@@ -197,7 +197,7 @@ describe('a replicated store', () => {
     expect([499, 500].map((at) => (rig.until(at), admit(0, 0).value))).toMatchObject(['not-ready', { remaining: 8 }]);
   });
 
-  test('a gateway jumps to the epoch that a node tells it', () => {
+  test('a gateway jumps to the epoch that a node reports', () => {
     const { left, admit } = replicated();
     admit(1, 7);
     expect(left()).toBe(8);

@@ -21,7 +21,7 @@ test('only a redelivery has the number of its attempt', () => {
   expect([receive(), (rig.wait(1_000), receive())].map((text) => /\d+/.exec(text)?.[0])).toEqual([undefined, '2']);
 });
 
-test('a failed job is told with its code', () => {
+test('a failed job is reported with its code', () => {
   const rig = new Rig({ narrated: true });
   rig.node('w', queueWorker({ poison: 1, until: 1 }));
   expect(rig.narrate(() => rig.wait(10))).toEqual([
