@@ -90,6 +90,8 @@ async function sessions(sql) {
   for (const [label, end] of ends) await show(`idle after ${label} and an error`, end);
 }
 
+const isRejected = (isExpected) => eventually(() => connect().then(() => false, isExpected));
+
 async function restarts(sql) {
   await sql('create table kept (id serial); create unlogged table cache as select 1');
   for (const fault of ['terminate', 'kill']) {
@@ -97,14 +99,16 @@ async function restarts(sql) {
     await sql('begin; delete from kept');
     console.log(`> ${fault}`);
     await show(`session after ${fault}`, sql.ended);
-    const errors = new Set();
-    while (!(sql = await connect().catch(({ code, message }) => void errors.add(code).add(`${code} ${message}`))))
-      await sleep(10);
-    if (fault === 'kill')
-      await show(
-        'refused, starting up',
-        ['ECONNREFUSED', '57P03 the database system is starting up'].map((one) => errors.has(one)),
+    if (fault === 'kill') {
+      const refused = await isRejected(({ code }) => code === 'ECONNREFUSED');
+      console.log('> start');
+      const starting = await isRejected(
+        ({ code, message }) => code === '57P03' && message === 'the database system is starting up',
       );
+      console.log('> recover');
+      await show('refused, starting up', [refused, starting]);
+    }
+    while (!(sql = await connect().catch(() => undefined))) await sleep(10);
     await show(
       `rows, unlogged rows and id after ${fault}`,
       sql("select count(*), (select count(*) from cache), nextval('kept_id_seq') from kept"),
