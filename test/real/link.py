@@ -1,5 +1,5 @@
 """Creates a network namespace for each host, and forwards packets between their tunnel devices. See two-hosts.ts."""
-import ctypes, fcntl, os, random, select, struct, subprocess
+import ctypes, fcntl, os, random, select, struct, subprocess, time
 
 CLONE_NEWNET, TUNSETIFF, TUN_WITHOUT_HEADER = 0x40000000, 0x400454CA, 0x1001
 devices, loss, drops = {}, {}, {}
@@ -25,9 +25,15 @@ while True:
             target = devices.get('.'.join(map(str, packet[16:20])))
             if packet[0] >> 4 != 4 or target is None:
                 continue
-            if len(packet) > 100 and drops.get(source):
-                drops[source] -= 1
-            elif random.random() >= loss.get(source, 0):
+            if len(packet) > 100 and source in drops:
+                if drops[source] > 0:
+                    drops[source] -= 1
+                    continue
+                # Linux ignores the acknowledgement of a retransmission that is faster than every earlier round trip. This link
+                # has almost no delay of its own, so that would be a matter of chance.
+                del drops[source]
+                time.sleep(0.002)
+            if random.random() >= loss.get(source, 0):
                 os.write(target, packet)
     if 0 in ready:
         lines = os.read(0, 65536).decode().splitlines()
