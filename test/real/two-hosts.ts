@@ -46,7 +46,7 @@ export class TwoHosts {
     await Promise.all((from ? [from] : HOSTS).map((host) => this.#request(`loss ${ADDRESSES[host]} ${probability}`)));
   }
 
-  /** Drops a host's next packets of more than 100 bytes, which excludes bare acknowledgements. */
+  /** Drops a host's next packets of more than 100 bytes, which excludes bare acknowledgements, and briefly delays the one after them. */
   async dropNext(count: number, from: Host): Promise<void> {
     await this.#request(`drop ${ADDRESSES[from]} ${count}`);
   }

@@ -268,7 +268,7 @@ describe('several rules', () => {
     expect(rejectedField(() => parseLimitRules(text))).toBe(`rules.descriptors[0].descriptors[0].${field}`);
   });
 
-  test('a poll that fails, times out or returns no string keeps the rules, and polling goes on', () => {
+  test('a poll that fails, times out or returns no string keeps the rules, and polling continues', () => {
     const { rig, b, gate } = limiting(
       (_, from) => ({ rules, descriptorsOf, updates: { from, every: '100ms' } }),
       ruleLimiter,
