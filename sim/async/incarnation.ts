@@ -3,7 +3,6 @@ import { SimulationError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isObject } from '../base/objects.ts';
 import { ms, type Duration } from '../base/time.ts';
-import type { Invocation } from '../history/history.ts';
 import type { Flow, NodeRef } from '../world/actor.ts';
 import { DEFAULT_SIZE_BYTES } from '../world/call.ts';
 import { CallError } from '../world/call-error.ts';
@@ -12,12 +11,11 @@ import { EventKind } from '../world/event-kind.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
-import { SleepOp } from '../world/call.ts';
-import { OperationWithheld } from '../world/operation-limits.ts';
 import { Connections, ConnectionSegment } from './connections.ts';
-import { removedOperation, toCallError } from './errors.ts';
+import { toCallError } from './errors.ts';
 import type { AsyncNode, Connection } from './node-api.ts';
 import { NodeLoop } from './node-loop.ts';
+import { Operations } from './operations.ts';
 import { copyMessage } from './payloads.ts';
 import { NEVER_SETTLES, storageOf } from './storage.ts';
 
@@ -43,8 +41,6 @@ export class Incarnation {
   private listenSite: Error | undefined = undefined;
   /** The messages that wait for `listen`. */
   private readonly waiting: Pending[] = [];
-  /** Checks expect the operations of one client to be sequential, so concurrent ones get further sessions. */
-  private readonly busySessions = new Set<number>();
 
   constructor(node: Node) {
     this.node = node;
@@ -55,6 +51,7 @@ export class Incarnation {
   /** The functions need no `this`, so a class can be given `{ request: node.call }`. */
   api(peers: readonly string[]): AsyncNode {
     const { loop, node } = this;
+    const operations = new Operations(loop);
     const api = {
       id: node.id,
       peers,
@@ -72,7 +69,7 @@ export class Incarnation {
         loop.stateOf = state;
         node.world.guards.asyncObserver?.shown?.(node);
       },
-      operation: this.operation.bind(this),
+      operation: operations.run.bind(operations),
     };
     // A class may keep these objects in its fields, which reports show.
     for (const part of [api, api.storage]) Object.defineProperty(part, 'toJSON', { value: () => undefined });
@@ -86,18 +83,12 @@ export class Incarnation {
     if (found !== undefined) return found;
     const names = nodes.map(({ id }) => id);
     const advice = hint(String(to), names) || `: there are ${names.slice(0, 10).join(', ')}`;
-    return this.reject(`node.${method} has the unknown node ${String(to)}${advice}`);
+    return this.loop.reject(`node.${method} has the unknown node ${String(to)}${advice}`);
   }
 
   private messageName(message: string, method: string): string {
     if (typeof message === 'string' && message !== '') return message;
-    return this.reject(`node.${method} expects a node, the name of a message and then its body`);
-  }
-
-  private reject(text: string): never {
-    const error = new TypeError(text);
-    this.loop.fail(error);
-    throw error;
+    return this.loop.reject(`node.${method} expects a node, the name of a message and then its body`);
   }
 
   private send(to: string | NodeRef, message: string, body?: unknown): void {
@@ -127,7 +118,7 @@ export class Incarnation {
     if (!this.loop.admits('connects', to)) return NEVER_SETTLES();
     const peer = this.target(to, 'connect');
     if (asyncTraitsOf(peer) === undefined)
-      this.reject(`node.connect needs an async node: use node.call for ${peer.id}`);
+      this.loop.reject(`node.connect needs an async node: use node.call for ${peer.id}`);
     return this.connections.connect(peer);
   }
 
@@ -173,47 +164,5 @@ export class Incarnation {
     if (typeof listener === 'function') return (body, from) => listener(message, body, from);
     const text = `${this.node.id} (${this.node.role}) has no handler for message ${message} from ${sender.id}`;
     throw new SimulationError('handler', `${text}. Add it to node.listen${hint(message, Object.keys(listener))}`);
-  }
-
-  private async operation<T>(invocation: Invocation, work: () => T | PromiseLike<T>): Promise<T> {
-    const { loop, node, busySessions } = this;
-    if (typeof invocation?.f !== 'string' || typeof work !== 'function')
-      this.reject("node.operation expects an invocation and a function, as in ({ f: 'read', key: 'x' }, () => …)");
-    if (!loop.admits('invokes', invocation)) return NEVER_SETTLES();
-    const plan = invocation.essential || invocation.background ? undefined : node.world.withholding?.followedBy(node);
-    if (plan !== undefined) {
-      const n = plan.count++;
-      if (plan.isOver(n)) return NEVER_SETTLES();
-      if (plan.kept?.has(n) === false) {
-        node.world.withholding?.rejects(node);
-        throw removedOperation();
-      }
-      const wait = (plan.kept?.get(n)?.at ?? 0) - node.clock.monotonic;
-      if (wait > 0) await loop.wait(new SleepOp(wait));
-      plan.start({ n, at: node.clock.monotonic });
-    }
-    let session = 1;
-    while (busySessions.has(session)) session++;
-    let id: number;
-    try {
-      id = node.world.invoke(node, copyMessage(loop, invocation), session === 1 ? undefined : String(session));
-    } catch (error) {
-      // The shrinker has removed the operation, so its client stops here.
-      if (error instanceof OperationWithheld) return NEVER_SETTLES();
-      throw error;
-    }
-    busySessions.add(session);
-    try {
-      const output = await work();
-      if (loop.admits('completes', output)) node.world.complete(node, id, 'ok', copyMessage(loop, output), undefined);
-      return output;
-    } catch (error) {
-      const outcome = error instanceof CallError && error.definite ? 'fail' : 'info';
-      if (loop.admits('fails'))
-        node.world.complete(node, id, outcome, error instanceof CallError ? error.code : String(error), undefined);
-      throw error;
-    } finally {
-      busySessions.delete(session);
-    }
   }
 }

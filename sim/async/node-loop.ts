@@ -116,6 +116,13 @@ export class NodeLoop implements EventLoop {
     if (!isRemovedOperation(error)) this.failure ??= { error: error instanceof CallError ? unhandled(error) : error };
   }
 
+  /** Throws for a wrong use of the API. The run fails even if the node catches the error. */
+  reject(text: string): never {
+    const error = new TypeError(text);
+    this.fail(error);
+    throw error;
+  }
+
   resourceCreated(type: string, resource: object): void {
     this.realWork.created(type, resource);
   }

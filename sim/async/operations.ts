@@ -1,0 +1,62 @@
+/** Records the operations of one incarnation in the history. */
+import type { Invocation } from '../history/history.ts';
+import { SleepOp } from '../world/call.ts';
+import { CallError } from '../world/call-error.ts';
+import { OperationWithheld } from '../world/operation-limits.ts';
+import { removedOperation } from './errors.ts';
+import type { NodeLoop } from './node-loop.ts';
+import { copyMessage } from './payloads.ts';
+import { NEVER_SETTLES } from './storage.ts';
+
+export class Operations {
+  private readonly loop: NodeLoop;
+  /** Checks expect the operations of one client to be sequential, so concurrent ones get further sessions. */
+  private readonly busySessions = new Set<number>();
+
+  constructor(loop: NodeLoop) {
+    this.loop = loop;
+  }
+
+  async run<T>(invocation: Invocation, work: () => T | PromiseLike<T>): Promise<T> {
+    const { loop, busySessions } = this;
+    const { node } = loop;
+    if (typeof invocation?.f !== 'string' || typeof work !== 'function')
+      loop.reject("node.operation expects an invocation and a function, as in ({ f: 'read', key: 'x' }, () => …)");
+    if (!loop.admits('invokes', invocation)) return NEVER_SETTLES();
+    const plan = invocation.essential || invocation.background ? undefined : node.world.withholding?.followedBy(node);
+    if (plan !== undefined) {
+      const n = plan.count++;
+      if (plan.isOver(n)) return NEVER_SETTLES();
+      if (plan.kept?.has(n) === false) {
+        node.world.withholding?.rejects(node);
+        throw removedOperation();
+      }
+      const wait = (plan.kept?.get(n)?.at ?? 0) - node.clock.monotonic;
+      if (wait > 0) await loop.wait(new SleepOp(wait));
+      plan.start({ n, at: node.clock.monotonic });
+    }
+    let session = 1;
+    while (busySessions.has(session)) session++;
+    let id: number;
+    try {
+      id = node.world.invoke(node, copyMessage(loop, invocation), session === 1 ? undefined : String(session));
+    } catch (error) {
+      // The shrinker has removed the operation, so its client stops here.
+      if (error instanceof OperationWithheld) return NEVER_SETTLES();
+      throw error;
+    }
+    busySessions.add(session);
+    try {
+      const output = await work();
+      if (loop.admits('completes', output)) node.world.complete(node, id, 'ok', copyMessage(loop, output), undefined);
+      return output;
+    } catch (error) {
+      const outcome = error instanceof CallError && error.definite ? 'fail' : 'info';
+      if (loop.admits('fails'))
+        node.world.complete(node, id, outcome, error instanceof CallError ? error.code : String(error), undefined);
+      throw error;
+    } finally {
+      busySessions.delete(session);
+    }
+  }
+}
