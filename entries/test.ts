@@ -3,4 +3,8 @@
  *
  * @module orrery/test
  */
+import { forwardSavedFunctions } from '../sim/internal.ts';
+
+forwardSavedFunctions();
+
 export { assertHolds, type AssertHoldsOptions } from './assert-holds.ts';

@@ -17,6 +17,8 @@ const MODELS = { in: 'compat/models.ts', out: 'models/index' };
 const ASSERT = 'programs/assert/index.ts';
 /** It shares no chunk, so that it adds no file to the start of other entry points. */
 const HASHING = 'programs/os/passwords/hash-thread.ts';
+/** The Jest preset loads it before each test file, so it shares no chunk either. */
+const JEST_SET_UP = 'testing/jest/set-up.ts';
 const LUA = 'node_modules/lua-redis-wasm/dist/redis_lua.wasm';
 /** Sessions load it on demand and synchronously, so it is built as CommonJS. */
 const LIBRARIES = 'programs/clients/openapi/libraries.mjs';
@@ -36,6 +38,7 @@ const PRODUCT = [
   'sim/internal.ts',
   'compose/settings/settings-schema.ts',
   'services/postgres/bridge/thread.ts',
+  'programs/node/crypto/thread.ts',
   'cli/run-command.ts',
   'cli/run/run-worker.ts',
   'cli/run/file-worker.ts',
@@ -204,7 +207,7 @@ export async function buildEngine(folder) {
     build({ ...shared, entryPoints: [HASHING], metafile: true }),
     build({ ...commonJs, entryPoints: [LIBRARIES], metafile: true }),
     build({ ...shared, entryPoints: [EXECUTABLE], metafile: true }),
-    build({ ...commonJs, entryPoints: [THREAD] }),
+    build({ ...commonJs, entryPoints: [THREAD, JEST_SET_UP] }),
     build({ ...shared, entryPoints: [ASSERT] }),
     build({ ...commonJs, entryPoints: [ASSERT] }),
     buildCommonJs({ ...shared, entryPoints: [...PUBLIC, MODELS], plugins: [native] }),

@@ -14,6 +14,10 @@
  *
  * @module orrery/testing
  */
+import { forwardSavedFunctions } from '../sim/world/host-forwarders.ts';
+
+forwardSavedFunctions();
+
 export type { Arbitrary } from './arbitrary.ts';
 export { expectRun } from './expect-run.ts';
 export { faultSchedules, type FaultSchedulesOptions } from './fault-schedules.ts';

@@ -323,6 +323,18 @@ export class EventText {
     return [`becomes ${phase}${before === undefined ? '' : ` (was ${before})`}`];
   }
 
+  private changeText(row: number, { op, key, value }: Readonly<Record<string, unknown>>): string {
+    if (op === 'delete') return `deletes ${key} from its storage`;
+    return `stores ${key} = ${valueText(this.analysis, row, value, PAYLOAD_WIDTH)}`;
+  }
+
+  /** The trace may have shortened the record of a long batch. */
+  private batchText(row: number, changes: unknown): string {
+    if (!Array.isArray(changes) || changes.length === 0) return 'stores a batch of changes';
+    const texts = changes.slice(0, MOST_WRITES).map((change) => this.changeText(row, change));
+    return `atomically ${listed(changes.length > MOST_WRITES ? [...texts, 'makes further changes'] : texts)}`;
+  }
+
   /** Lists a custom actor's writes to its disk, and a model's if it matters that they are not yet durable. */
   private writes(event: number): string[] {
     const { events } = this.analysis;
@@ -334,8 +346,8 @@ export class EventText {
     const texts = rows.slice(-MOST_WRITES).map((row) => {
       const file = events.label(row);
       const { op, key, value, length: kept } = JSON.parse(events.trace.detail[row] ?? '{}') as Record<string, unknown>;
-      if (op === 'put') return `stores ${key} = ${valueText(this.analysis, row, value, PAYLOAD_WIDTH)}`;
-      if (op === 'delete') return `deletes ${key} from its storage`;
+      if (op === 'put' || op === 'delete') return this.changeText(row, { op, key, value });
+      if (op === 'batch') return this.batchText(row, value);
       if (op === 'remove') return `removes ${file}`;
       if (op === 'truncate') return `truncates ${file} to ${counted(kept as number, 'record')}`;
       return value === undefined

@@ -2,17 +2,18 @@
 import { valueAt } from '../base/collections.ts';
 import { ConfigError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
+import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { WorldBuilder } from '../run/scenario.ts';
 import type { Actor, NodeRef } from '../world/actor.ts';
 import { ASYNC_NODE, type AsyncTraits } from '../world/event-loop.ts';
 import type { NodeOptions } from '../world/node.ts';
 import type { World } from '../world/world.ts';
-import { Incarnation } from './incarnation.ts';
+import { Incarnation, isGenerator } from './incarnation.ts';
 import type { AnyProtocol, AsyncNode, Untyped } from './node-api.ts';
 import { mainOfFile } from './node-file.ts';
-import { beginTurns } from './node-loop.ts';
 import { copyMessage } from './payloads.ts';
+import { Turns } from './turns.ts';
 
 /** The file that has a node's code. It and its imports are evaluated for each node, at each boot. */
 export interface NodeFile {
@@ -39,6 +40,12 @@ export interface AsyncNodeOptions<S = Untyped> extends Pick<
    */
   readonly storageErrors?: boolean;
   /**
+   * The effect of `process.exit` and `process.abort`: the run fails, the node stays down, or it boots again after its `bootTime`.
+   * An exit loses the node's memory, but no write.
+   * @defaultValue `'fail'`
+   */
+  readonly onExit?: 'fail' | 'stop' | 'restart';
+  /**
    * Returns the node's current phase, such as `leader`. Reports show it, and a search aims faults at its changes.
    * @defaultValue The role.
    */
@@ -55,40 +62,53 @@ const OPTIONS: OptionFields<AsyncNodeOptions> = {
   ntp: true,
   bootTime: true,
   storageErrors: true,
+  onExit: true,
   phase: true,
 };
 
 type Main = (node: AsyncNode, incarnation: Incarnation) => unknown;
 
-const incarnations = new WeakMap<World, Incarnation[]>();
+/** The async nodes of one world. */
+interface Runtime {
+  /** The current incarnations, by the indices of their nodes. */
+  readonly incarnations: Incarnation[];
+  /** Set before the nodes boot. */
+  turns?: Turns;
+}
 
-/** Returns the current incarnations of a world's async nodes, by their indices. */
-function incarnationsOf(world: World): Incarnation[] {
-  return valueAt(incarnations, world, () => {
-    const all: Incarnation[] = [];
+const runtimes = new WeakMap<World, Runtime>();
+
+function runtimeOf(world: World): Runtime {
+  return valueAt(runtimes, world, () => {
+    const runtime: Runtime = { incarnations: [] };
     world.guards.hasAsyncNodes = true;
-    world.guards.beforeBoot = () => beginTurns(world);
-    world.observers.push({ handled(): void {}, crashed: ({ index }) => all[index]?.connections.crashed() });
-    return all;
+    world.guards.beforeBoot = () => void (runtime.turns = new Turns(world));
+    world.observers.push({
+      handled(): void {},
+      crashed: ({ index }) => runtime.incarnations[index]?.connections.crashed(),
+    });
+    return runtime;
   });
 }
 
 function mainOf(world: World, given: unknown): Main {
+  if (isGenerator(given)) throw new ConfigError('asyncNodes: main', 'a generator function', 'an async function');
   if (typeof given === 'function') return (node) => given(node);
   if (!isObject(given))
     throw new ConfigError('asyncNodes: main', given, "an async function, or a file as in { main: './peer.ts' }");
   const { main, config } = checkOptions(given as NodeFile, FILE, 'asyncNodes');
   const load = mainOfFile(world, main);
-  return (node, { loop }) => load()(node, copyMessage(loop, config));
+  return (node, { loop }) => load(loop)(node, copyMessage(loop, config));
 }
 
 function actorOf(world: World, role: string, names: readonly string[], main: Main): Actor<unknown, AnyProtocol> {
-  const all = incarnationsOf(world);
+  const runtime = runtimeOf(world);
+  const all = runtime.incarnations;
   return {
     role,
     init: () => ({}),
     start(_state, { self }): void {
-      const incarnation = (all[self.index] = new Incarnation(world.named(self.id)));
+      const incarnation = (all[self.index] = new Incarnation(world.named(self.id), runtime.turns as Turns));
       const node = incarnation.api(names.filter((name) => name !== self.id));
       // Node reports a rejection of the function as unhandled.
       incarnation.loop.run(() => void main(node, incarnation));
@@ -120,11 +140,15 @@ export function asyncNodes<S = Untyped, P = AnyProtocol>(
   const actor = actorOf(world as World, role, names, mainOf(world as World, main));
   return names.map((name) => {
     const given = typeof options === 'function' ? options(name) : options;
-    const { storageErrors = false, phase, ...rest } = checkOptions(given, OPTIONS, 'asyncNodes');
+    const { storageErrors = false, onExit = 'fail', phase, ...rest } = checkOptions(given, OPTIONS, 'asyncNodes');
     if (typeof storageErrors !== 'boolean')
       throw new ConfigError('asyncNodes.storageErrors', storageErrors, 'true or false');
-    const traits: AsyncTraits = { isInline: typeof main === 'function', storageErrors };
+    oneOf(onExit, ['fail', 'stop', 'restart'], 'asyncNodes.onExit');
+    if (phase !== undefined && typeof phase !== 'function')
+      throw new ConfigError('asyncNodes.phase', phase, 'a function that returns the phase of a state');
+    const traits: AsyncTraits = { isInline: typeof main === 'function', storageErrors, mayExit: onExit !== 'fail' };
+    const restarts = onExit === 'restart' && { supervisor: { first: 0 } };
     const own = { ...actor, ...(phase && { phase }), [ASYNC_NODE]: traits };
-    return world.node(name, { ...rest, actor: own as unknown as Actor<Partial<S>, P> });
+    return world.node(name, { ...rest, ...restarts, actor: own as unknown as Actor<Partial<S>, P> });
   });
 }

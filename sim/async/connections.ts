@@ -10,13 +10,20 @@ import { CallError, connectionReset } from '../world/call-error.ts';
 import { EventKind } from '../world/event-kind.ts';
 import { Segment } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
+import type { InContext } from './async-context.ts';
 import { toError } from './errors.ts';
 import { builtIn } from './host-process.ts';
 import type { Connection } from './node-api.ts';
 import { Delay, type NodeLoop } from './node-loop.ts';
-import { copyMessage } from './payloads.ts';
+import { copyData } from './payloads.ts';
 
 type Kind = 'connect' | 'accept' | 'message' | 'close' | 'reset';
+
+interface Acceptor {
+  readonly handler: (connection: Connection) => unknown;
+  readonly site: Error | undefined;
+  readonly inContext: InContext;
+}
 
 export class ConnectionSegment extends Segment {
   /** The end that has sent it. */
@@ -58,12 +65,14 @@ class End {
   isClosed = false;
   /** Settles the promise of `connect`, until the peer has answered. */
   opened: ((error?: CallError) => void) | undefined = undefined;
+  /** The place of `connect` or `accept`. */
+  site: Error | undefined = undefined;
   private sent = 0;
   private received = 0;
   /** A pause or a clog can release segments out of order, and a reset leaves gaps. */
   private readonly early = new Map<number, ConnectionSegment>();
   private readonly unread: unknown[] = [];
-  /** Set if the connection has closed before the server's code took it. */
+  /** Set if the connection has closed before the node's code took it, or listened for the messages that wait. */
   private earlyClose: { readonly error: CallError | undefined } | undefined = undefined;
   private emitter: (NodeJS.EventEmitter & Connection) | undefined = undefined;
 
@@ -117,6 +126,15 @@ class End {
     const { emitter, unread } = this;
     while (unread.length > 0 && emitter !== undefined && emitter.listenerCount('message') > 0)
       emitter.emit('message', unread.shift());
+    const { earlyClose } = this;
+    this.earlyClose = undefined;
+    if (earlyClose !== undefined) this.announce(earlyClose.error);
+    if (unread.length > 0 && emitter !== undefined && (emitter.listenerCount('data') > 0 || 'onmessage' in emitter))
+      this.owner?.loop.warn(
+        'connection',
+        "a connection's messages wait for a listener: use connection.on('message', …)",
+        this.site,
+      );
   }
 
   /** Closes the end in a turn of its node. */
@@ -135,7 +153,8 @@ class End {
     const opened = this.takeOpened();
     // The peer has not received anything that it could act on.
     if (opened !== undefined) opened(new CallError('reset', 'refused', error?.message ?? 'closed', true));
-    else if (this.emitter === undefined) this.earlyClose = { error };
+    else if (this.emitter === undefined || (this.unread.length > 0 && this.emitter.listenerCount('close') === 0))
+      this.earlyClose = { error };
     else this.emitter.emit('close', error && toError(error));
   }
 
@@ -152,28 +171,31 @@ class End {
   }
 
   /** Passes the connection to the server's code, and then reports what has happened to it so far. */
-  admit(loop: NodeLoop, handler: (connection: Connection) => unknown): void {
+  admit(loop: NodeLoop, { handler, site, inContext }: Acceptor): void {
+    this.site = site;
     // Node reports a rejection of the handler as unhandled.
-    void handler(this.connection(loop));
+    inContext(() => void handler(this.connection(loop, inContext)));
     this.read();
-    if (this.earlyClose !== undefined) this.announce(this.earlyClose.error);
   }
 
   /** Returns the object that the node's code uses. */
-  connection(loop: NodeLoop): Connection {
+  connection(loop: NodeLoop, inContext: InContext): Connection {
     const { EventEmitter } = builtIn('node:events');
     const peer = this.peer.node.id;
     const methods = {
       peer,
       send: (message: unknown): void => {
         if (loop.admits(`sends to ${peer}`, message) && !this.isClosed)
-          this.send('message', copyMessage(loop, message));
+          this.send('message', copyData(loop, message, 'the message to', peer));
       },
       close: (): void => {
         if (!loop.admits(`closes the connection to ${peer}`) || !this.forget()) return;
         this.unread.length = 0;
         this.send('close');
         loop.begin(new Delay(0), () => this.announce(undefined));
+      },
+      emit(event: string, ...args: unknown[]): boolean {
+        return inContext(() => EventEmitter.prototype.emit.call(this, event, ...args));
       },
       toJSON: (): string => `[${this.isClosed ? 'closed ' : ''}connection to ${peer}]`,
     };
@@ -190,7 +212,7 @@ class End {
 export class Connections {
   readonly loop: NodeLoop;
   readonly open = new Set<End>();
-  private handler: ((connection: Connection) => unknown) | undefined = undefined;
+  private acceptor: Acceptor | undefined = undefined;
   /** The ends that wait for `accept`. */
   private readonly backlog: End[] = [];
 
@@ -206,7 +228,8 @@ export class Connections {
   connect(to: Node): Promise<Connection> {
     const { loop } = this;
     const end = this.own(new End(loop.node, to));
-    const site = loop.site();
+    const site = (end.site = loop.site());
+    const inContext = loop.turns.contexts.capture();
     end.send('connect');
     // The request may arrive while the answer is lost.
     const timeout = new Delay(RESET_AFTER);
@@ -215,14 +238,15 @@ export class Connections {
       end.opened = (error) => {
         timeout.cancel();
         if (error) reject(toError(error, site));
-        else resolve(end.connection(loop));
+        else resolve(end.connection(loop, inContext));
       };
     });
   }
 
   accept(handler: (connection: Connection) => unknown): void {
-    this.handler = handler;
-    for (const end of this.backlog.splice(0)) this.loop.begin(new Delay(0), () => end.admit(this.loop, handler));
+    const acceptor = { handler, site: this.loop.site(), inContext: this.loop.turns.contexts.capture() };
+    this.acceptor = acceptor;
+    for (const end of this.backlog.splice(0)) this.loop.begin(new Delay(0), () => end.admit(this.loop, acceptor));
   }
 
   /** Handles a segment, in a turn. */
@@ -235,8 +259,8 @@ export class Connections {
     if (!isNew) return;
     // As in TCP, the connection opens before the server's code takes it.
     end.send('accept');
-    if (this.handler === undefined) this.backlog.push(end);
-    else end.admit(this.loop, this.handler);
+    if (this.acceptor === undefined) this.backlog.push(end);
+    else end.admit(this.loop, this.acceptor);
   }
 
   private own(end: End): End {

@@ -1,7 +1,8 @@
 /**
- * The parts of Node's process that async nodes use: its queues of ticks and promise jobs, and its reports of uncaught errors.
- * Node's own queues give Node's own order of callbacks.
+ * The parts of Node that async nodes use beyond its public API: its queues of ticks and promise jobs, its reports of uncaught
+ * errors, and its bindings. Node's own queues give Node's own order of callbacks.
  */
+import type { AsyncResource } from 'node:async_hooks';
 import { ConfigError } from '../base/errors.ts';
 
 interface Process extends NodeJS.Process {
@@ -9,12 +10,15 @@ interface Process extends NodeJS.Process {
   _tickCallback(): void;
   /** Reports an uncaught exception, and closes the async contexts that it has left open. */
   _fatalException(error: unknown): boolean;
+  /** Set by `process.exit`, after which Node runs no tick. */
+  _exiting: boolean;
+  binding(name: string): Readonly<Record<string, unknown>>;
 }
 
 let found: Process | undefined;
 
 /** Jest gives a test a copy of `process`, on which Node emits nothing. */
-function realProcess(): Process {
+export function realProcess(): Process {
   if (globalThis.process?.getBuiltinModule === undefined)
     throw new ConfigError('asyncNodes', 'another runtime', 'Node 20.19 or later, which can run promise jobs on demand');
   return (found ??= process.getBuiltinModule('node:vm').runInThisContext('process') as Process);
@@ -43,24 +47,28 @@ export function isInOwnTurn(): boolean {
   return isDrained;
 }
 
-export type Uncaught = 'uncaughtException' | 'unhandledRejection';
+/** Undoes the first step of the real `process.exit`. */
+export const cancelExit = (): void => void (realProcess()._exiting = false);
 
-/**
- * Passes uncaught errors to `claim`, until the returned function is called. The process's listeners, such as a test runner's,
- * get only those for which it returns false. The listeners that nodes add meanwhile are removed at the end.
- */
-export function claimErrors(claim: (event: Uncaught, error: unknown) => boolean): () => void {
-  const emitter: NodeJS.EventEmitter = realProcess();
-  const { emit } = emitter;
-  const before = new Map(emitter.eventNames().map((name) => [name, emitter.rawListeners(name)]));
-  emitter.emit = (name, ...args) => {
-    const isUncaught = name === 'uncaughtException' || name === 'unhandledRejection';
-    return (isUncaught && claim(name, args[0])) || emit.call(emitter, name, ...args);
-  };
-  return () => {
-    emitter.emit = emit;
-    for (const name of emitter.eventNames())
-      for (const listener of emitter.rawListeners(name))
-        if (before.get(name)?.includes(listener) !== true) emitter.off(name, listener as () => void);
-  };
+/** Returns the native functions behind one of Node's modules. It is empty if Node denies the access. */
+export function nativeFunctions(name: string): Readonly<Record<string, unknown>> {
+  const real = realProcess();
+  const { noDeprecation } = real;
+  Reflect.set(real, 'noDeprecation', true);
+  try {
+    return real.binding(name);
+  } catch {
+    return {};
+  } finally {
+    Reflect.set(real, 'noDeprecation', noDeprecation);
+  }
+}
+
+/** Returns a scope in which no `AsyncLocalStorage` has a store. Node keeps the stores in one of these two kinds of field. */
+export function emptyContext(): AsyncResource {
+  const resource = new (builtIn('node:async_hooks').AsyncResource)('orrery');
+  for (const key of Object.getOwnPropertySymbols(resource))
+    if (key.description === 'kResourceStore' || key.description === 'context_frame')
+      Reflect.set(resource, key, undefined);
+  return resource;
 }

@@ -2,22 +2,25 @@
 import { SimulationError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isObject } from '../base/objects.ts';
-import { ms, type Duration } from '../base/time.ts';
+import { ms, NEVER, type Duration, type Micros } from '../base/time.ts';
 import type { Flow, NodeRef } from '../world/actor.ts';
 import { DEFAULT_SIZE_BYTES } from '../world/call.ts';
 import { CallError } from '../world/call-error.ts';
-import { createCall } from '../world/create-call.ts';
+import { createCall, duration } from '../world/create-call.ts';
 import { EventKind } from '../world/event-kind.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
+import { withoutStores } from './async-context.ts';
 import { Connections, ConnectionSegment } from './connections.ts';
 import { toCallError } from './errors.ts';
 import type { AsyncNode, Connection } from './node-api.ts';
 import { NodeLoop } from './node-loop.ts';
 import { Operations } from './operations.ts';
-import { copyMessage } from './payloads.ts';
+import { copyData } from './payloads.ts';
+import { ShownState } from './shown-state.ts';
 import { NEVER_SETTLES, storageOf } from './storage.ts';
+import type { Turns } from './turns.ts';
 
 const CALL_TIMEOUT = ms(500);
 
@@ -31,20 +34,35 @@ class Pending extends Op<unknown> {
 
 function checkFunction(value: unknown, name: string): void {
   if (typeof value !== 'function') throw new TypeError(`${name} must be a function, and is ${String(value)}`);
+  if (isGenerator(value)) throw new TypeError(`${name} is a generator function, whose body would never run: use async`);
 }
+
+export const isGenerator = (value: unknown): boolean =>
+  typeof value === 'function' && String(Reflect.get(value, Symbol.toStringTag)).endsWith('GeneratorFunction');
+
+function checkListener(listener: Listener, name: string): void {
+  if (!isObject(listener)) return checkFunction(listener, name);
+  for (const [message, handler] of Object.entries(listener))
+    if (isGenerator(handler)) checkFunction(handler, `the handler of ${message}`);
+}
+
+/** No run lasts for half of the longest possible time, and the sum with the present must not overflow. */
+const timeoutOf = (given: Duration, field: string): Micros => Math.min(duration(given, field), NEVER / 2);
 
 export class Incarnation {
   readonly loop: NodeLoop;
   readonly connections: Connections;
   private readonly node: Node;
   private listener: Listener | undefined = undefined;
+  /** Runs a handler with the stores that `listen` had. */
+  private inContext = withoutStores;
   private listenSite: Error | undefined = undefined;
   /** The messages that wait for `listen`. */
   private readonly waiting: Pending[] = [];
 
-  constructor(node: Node) {
+  constructor(node: Node, turns: Turns) {
     this.node = node;
-    this.loop = node.eventLoop = new NodeLoop(node);
+    this.loop = node.eventLoop = new NodeLoop(node, turns);
     this.connections = new Connections(this.loop);
   }
 
@@ -60,13 +78,13 @@ export class Incarnation {
       listen: this.listen.bind(this),
       connect: this.connect.bind(this),
       accept: (handler: (connection: Connection) => unknown): void => {
-        checkFunction(handler, 'the handler of node.accept');
+        loop.check(checkFunction, handler, 'the handler of node.accept');
         if (loop.admits('accepts connections')) this.connections.accept(handler);
       },
       storage: storageOf(loop),
       show(state: () => unknown): void {
-        checkFunction(state, 'the argument of node.show');
-        loop.stateOf = state;
+        loop.check(checkFunction, state, 'the argument of node.show');
+        loop.shown = new ShownState(loop, state);
         node.world.guards.asyncObserver?.shown?.(node);
       },
       operation: operations.run.bind(operations),
@@ -96,8 +114,9 @@ export class Incarnation {
     const { world, index: from } = this.node;
     const { index } = this.target(to, 'send');
     const number = world.messages.of(this.messageName(message, 'send'));
+    const copy = copyData(this.loop, body, 'the message', message);
     world.traffic?.sent(from, index);
-    world.network.send(from, index, EventKind.message, number, copyMessage(this.loop, body), DEFAULT_SIZE_BYTES);
+    world.network.send(from, index, EventKind.message, number, copy, DEFAULT_SIZE_BYTES);
   }
 
   private call(
@@ -109,9 +128,9 @@ export class Incarnation {
     const { loop } = this;
     if (!loop.admits(`calls ${message}`, body)) return NEVER_SETTLES();
     const { ref } = this.target(to, 'call');
-    return loop.wait(
-      createCall(this.node, ref, this.messageName(message, 'call'), copyMessage(loop, body), { timeout }),
-    );
+    const copy = copyData(loop, body, 'the message', this.messageName(message, 'call'));
+    const options = { timeout: loop.check(timeoutOf, timeout ?? CALL_TIMEOUT, 'the timeout of node.call') };
+    return loop.wait(createCall(this.node, ref, message, copy, options));
   }
 
   private connect(to: string | NodeRef): Promise<Connection> {
@@ -123,9 +142,10 @@ export class Incarnation {
   }
 
   private listen(listener: Listener): void {
-    if (!isObject(listener)) checkFunction(listener, 'the handler of node.listen');
+    this.loop.check(checkListener, listener, 'the handler of node.listen');
     if (!this.loop.admits('listens')) return;
     this.listener = listener;
+    this.inContext = this.loop.turns.contexts.capture();
     this.listenSite = this.loop.site();
     for (const gate of this.waiting.splice(0)) this.node.world.later(this.node, () => gate.succeed(undefined));
   }
@@ -136,6 +156,7 @@ export class Incarnation {
     const { world } = node;
     if (body instanceof ConnectionSegment) return loop.run(() => this.connections.receive(body));
     const sender = world.nodes[world.sender] as Node;
+    const isRequest = world.queue.kind === EventKind.request;
     if (this.listener === undefined) {
       const gate = new Pending();
       this.waiting.push(gate);
@@ -145,13 +166,21 @@ export class Incarnation {
     const reply = new Pending();
     const answer = (value: unknown): void => {
       if (!loop.admits(`replies to ${message}`, value)) return;
-      const copy = copyMessage(loop, value);
+      if (value instanceof CallError && !(value instanceof Error))
+        loop.warn(
+          `reply to ${message}`,
+          `the handler of ${message} returns reject(…), which its caller takes for a result: throw it`,
+          this.listenSite,
+        );
+      // The sender of a one-way message gets no reply.
+      const copy = isRequest ? copyData(loop, value, 'the reply to', message, { site: this.listenSite }) : undefined;
       world.later(node, () => reply.succeed(copy));
     };
     const fail = (error: unknown): void =>
       error instanceof CallError ? world.later(node, () => reply.fail(toCallError(error))) : loop.fail(error);
     world.guards.asyncObserver?.resumed?.(node, this.listenSite);
-    loop.run(() => void new Promise((resolve) => resolve(handler(body, sender.id))).then(answer, fail));
+    const handle = (): void => void new Promise((resolve) => resolve(handler(body, sender.id))).then(answer, fail);
+    loop.run(() => this.inContext(handle));
     return yield* reply;
   }
 

@@ -44,9 +44,14 @@ export interface KeyRange {
   readonly limit?: number;
 }
 
+/** One change of `storage.batch`. */
+export type StorageChange =
+  | { readonly type: 'put'; readonly key: string; readonly value: unknown }
+  | { readonly type: 'delete'; readonly key: string };
+
 /**
  * A key-value store on the node's disk. A change is atomic, and durable when its promise resolves: a crash before that may lose
- * it. A read sees all earlier changes, and waits until those that it returns are durable. Values are copied, as by `structuredClone`.
+ * it. A read sees all earlier changes, and waits until those that it returns are durable. It never returns one whose fsync has failed. Values are copied, as by `structuredClone`.
  */
 export interface NodeStorage {
   /** Returns the value of `key`, or undefined. */
@@ -55,6 +60,8 @@ export interface NodeStorage {
   put(key: string, value: unknown): Promise<void>;
   /** Removes a key, if it exists. */
   delete(key: string): Promise<void>;
+  /** Applies several changes in order, and atomically: a read or a crash sees all of them or none. */
+  batch(changes: readonly StorageChange[]): Promise<void>;
   /** Returns the entries of a range, in the order of their keys. */
   list<T = Untyped>(range?: KeyRange): Promise<[key: string, value: T][]>;
 }
@@ -88,7 +95,7 @@ export interface AsyncNode<S = Untyped, P = AnyProtocol> {
   send<Q, M extends MessageOf<Q>>(to: NodeRef<Q>, message: M, body?: Payload<Q, M>): void;
   /**
    * Sends a request, and returns the reply. It rejects with an `Error` that is also a `CallError`, by default after 500 ms
-   * without a reply. As elsewhere, a numeric `timeout` is in µs: write `'2s'`.
+   * without a reply. As elsewhere, a numeric `timeout` is in µs: write `'2s'`. `Infinity` means none.
    */
   call<M extends MessageOf<P>>(to: string, message: M, body?: Payload<P, M>, timeout?: Duration): Promise<Reply<P, M>>;
   call<Q, M extends MessageOf<Q>>(
@@ -108,7 +115,7 @@ export interface AsyncNode<S = Untyped, P = AnyProtocol> {
   accept<T = Untyped>(handler: (connection: Connection<T>) => unknown): void;
   /** The only data that survives a crash. */
   readonly storage: NodeStorage;
-  /** `state` is called after each turn of the event loop. Checks and reports see its result, and until then `{}`. */
+  /** `state` is called after each turn of the event loop. Checks and reports see its result, and until then `{}`. It must be synchronous. */
   show(state: () => S): void;
   /**
    * Records `work` in the history, for checks such as `linearizable`. If it rejects, so does the result. The outcome is then

@@ -1,24 +1,27 @@
 /**
- * Compiles a node's file and its imports into one function, which each boot calls. The node therefore has its own modules, and a
- * crash loses their variables. A thread compiles each file once.
+ * Compiles a node's file and its imports into one function, which each boot calls. The node therefore has its own modules and
+ * globals, and a crash loses their variables. A thread compiles each file once.
  */
 import type * as Esbuild from 'esbuild';
 import { valueAt } from '../base/collections.ts';
-import { ConfigError } from '../base/errors.ts';
+import { ConfigError, SetUpError } from '../base/errors.ts';
 import { callerFile, mapBundle } from '../base/source-line.ts';
 import { textDigest } from '../trace/digest.ts';
 import { withRealHost } from '../world/host-calls.ts';
 import { hasIo, withoutIo } from '../world/without-io.ts';
 import type { World } from '../world/world.ts';
 import { builtIn } from './host-process.ts';
+import { isGenerator } from './incarnation.ts';
 import type { AsyncNode } from './node-api.ts';
+import type { NodeLoop } from './node-loop.ts';
+import { scoped, type Scoped } from './own-globals.ts';
 
 type Main = (node: AsyncNode, config: unknown) => unknown;
 type Evaluate = (module: { exports: unknown }, require: (id: string) => unknown) => void;
 
 interface Compiled {
   /** Evaluates the modules, and returns the default export. */
-  readonly load: () => Main;
+  readonly load: (loop: NodeLoop) => Main;
   /** The digests of the project's files, by absolute path. */
   readonly digests: ReadonlyMap<string, string>;
 }
@@ -140,19 +143,22 @@ function compile(file: string): Compiled {
   const body = withFileVariables(code, dirname(file), metafile.inputs);
   // An indirect `eval` uses the globals of this module, which under Jest are the test's.
   // oxlint-disable-next-line no-eval -- `node:vm` would use the globals of the main realm.
-  const evaluate = (0, eval)(`(function (module, require) {${body}\n})\n//# sourceURL=${name}`) as Evaluate;
+  const evaluate = (0, eval)(
+    `${scoped(`function (module, require) {${body}\n}`)}\n//# sourceURL=${name}`,
+  ) as Scoped<Evaluate>;
   const require = requireOf(file);
   const own = Object.keys(metafile.inputs).filter((path) => !/node_modules|^\(disabled\)|^</.test(path));
   const paths = own.map((path) => resolve(dirname(file), path));
   const digests = new Map(paths.map((path) => [path, textDigest(builtIn('node:fs').readFileSync(path, 'utf8'))]));
-  const load = (): Main => {
+  const load = (loop: NodeLoop): Main => {
     const module = { exports: {} };
-    evaluate(module, require);
+    loop.turns.globals.enter(evaluate)(module, require);
     const main: unknown = Reflect.get(module.exports, 'default') ?? module.exports;
-    if (typeof main === 'function') return main as Main;
-    throw new TypeError(
-      `${basename(file)} needs a function as its default export: export default async (node) => { … }`,
-    );
+    if (typeof main === 'function' && !isGenerator(main) && !/^class\b/.test(String(main))) return main as Main;
+    const expected = 'a file with a function as its default export: export default async (node) => { … }';
+    const error = new SetUpError('asyncNodes.main', basename(file), expected);
+    loop.fail(error);
+    throw error;
   };
   return { load, digests };
 }
@@ -176,7 +182,7 @@ function existing(path: string, main: unknown): string {
 }
 
 /** Returns the function that evaluates the file. A relative path starts at the file that has called `asyncNodes`. */
-export function mainOfFile(world: World, main: unknown): () => Main {
+export function mainOfFile(world: World, main: unknown): Compiled['load'] {
   const { dirname, relative, resolve } = builtIn('node:path');
   const caller = callerFile(new Error('a call of asyncNodes'));
   const folder = caller === undefined ? resolve('.') : dirname(locate(caller, '.'));

@@ -5,38 +5,28 @@
  * Only the node's timers and operations hold the functions that settle its promises. A crash drops them, so no continuation and
  * no `finally` block can run.
  */
-import { ConfigError } from '../base/errors.ts';
+import { SetUpError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
 import { CallError } from '../world/call-error.ts';
 import { EventKind } from '../world/event-kind.ts';
 import type { EventLoop } from '../world/event-loop.ts';
-import { withRealHost } from '../world/host-calls.ts';
 import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
-import type { World } from '../world/world.ts';
 import { isRemovedOperation, toError, unhandled } from './errors.ts';
-import { claimErrors, drain, isInOwnTurn } from './host-process.ts';
-import { ioError, RealWork, watchIoFunctions } from './real-work.ts';
+import { builtIn, drain } from './host-process.ts';
+import { NodeProcess } from './node-process.ts';
+import { ioError } from './real-work.ts';
+import { SHOW_REMEDY, type ShownState } from './shown-state.ts';
+import type { Turns } from './turns.ts';
+
+/** The time of the shortest job in the thread pool. */
+const MIN_WORK: Micros = 10;
 
 let current: NodeLoop | undefined;
 
-/** Prepares the process for the turns of a run, until its end. */
-export function beginTurns(world: World): void {
-  if (world.guards.host?.isBesidePrograms !== false)
-    throw new ConfigError('asyncNodes', 'a world with programs', 'only actors and models beside async nodes');
-  if (!withRealHost(isInOwnTurn))
-    throw new ConfigError(
-      'a run with async nodes',
-      'a call inside a promise job, as in any test or after an await',
-      "a turn of its own: wrap the whole test, as in await inOwnTurn(() => expect(run(scenario)).toHold()), with inOwnTurn from 'orrery'",
-    );
-  const stopClaiming = claimErrors((event, error) => {
-    if (!isRemovedOperation(error)) current?.fail(event === 'unhandledRejection' ? unhandled(error) : error);
-    return current !== undefined;
-  });
-  world.cleanUps.push(stopClaiming, watchIoFunctions());
-}
+/** Returns the loop whose turn it is. */
+export const currentLoop = (): NodeLoop | undefined => current;
 
 /** Waits in true time. A pause holds it, and the node's clock does not affect it. */
 export class Delay extends Op<void> {
@@ -59,23 +49,28 @@ export class Delay extends Op<void> {
 export class NodeLoop implements EventLoop {
   readonly node: Node;
   readonly host: SimulatedHost;
-  /** The function that `show` has received. */
-  stateOf: (() => unknown) | undefined = undefined;
+  readonly turns: Turns;
+  readonly process = new NodeProcess(this);
+  shown: ShownState | undefined = undefined;
   resetConnections: EventLoop['resetConnections'] = () => 0;
   private readonly life: number;
-  private readonly realWork: RealWork;
+  private isShowing = false;
   private failure: { readonly error: unknown } | undefined = undefined;
 
-  constructor(node: Node) {
+  constructor(node: Node, turns: Turns) {
     this.node = node;
     this.life = node.life;
     this.host = node.world.guards.host as SimulatedHost;
-    this.realWork = new RealWork(this.host);
+    this.turns = turns;
   }
 
   /** False from the first instant of the crash, while the engine still gives up the node's messages. */
   get isAlive(): boolean {
-    return this.node.life === this.life;
+    return this.node.life === this.life && !this.process.hasExited;
+  }
+
+  get hasFailed(): boolean {
+    return this.failure !== undefined;
   }
 
   /** Runs a callback of the node in a turn, unless the incarnation has ended. */
@@ -89,11 +84,7 @@ export class NodeLoop implements EventLoop {
     // oxlint-disable-next-line no-this-alias -- The process's hooks must find the loop that is running.
     current = this;
     try {
-      this.attempt(callback);
-      drain();
-      if (this.stateOf !== undefined && this.failure === undefined) this.attempt(this.show);
-      const escaped = this.realWork.pending();
-      if (escaped !== undefined) this.fail(escaped);
+      this.turns.contexts.run(this.runTurn, this, callback);
     } finally {
       current = undefined;
     }
@@ -101,19 +92,34 @@ export class NodeLoop implements EventLoop {
     if (this.failure !== undefined) throw this.failure.error;
   }
 
-  private readonly show = (): void => void (this.node.state = this.stateOf?.());
-
-  private attempt(callback: () => void): void {
+  private runTurn(callback: () => void): void {
     try {
       callback();
     } catch (error) {
-      this.fail(error);
+      this.process.uncaught(error);
     }
+    drain();
+    if (this.shown !== undefined && this.failure === undefined && this.isAlive) this.show(this.shown);
+    const escaped = this.turns.realWork.pending();
+    if (escaped !== undefined) this.fail(escaped);
+  }
+
+  private show(shown: ShownState): void {
+    this.isShowing = true;
+    try {
+      this.node.state = shown.read();
+    } catch (error) {
+      this.fail(error);
+      // The promises of the function must not settle in another node's turn.
+      drain();
+    }
+    this.isShowing = false;
   }
 
   /** Ends the run after this turn. The engine would take a `CallError` for the failure of one flow. */
   fail(error: unknown): void {
-    if (!isRemovedOperation(error)) this.failure ??= { error: error instanceof CallError ? unhandled(error) : error };
+    if (isRemovedOperation(error) || this.process.hasExited) return;
+    this.failure ??= { error: error instanceof CallError ? unhandled(error) : error };
   }
 
   /** Throws for a wrong use of the API. The run fails even if the node catches the error. */
@@ -123,12 +129,27 @@ export class NodeLoop implements EventLoop {
     throw error;
   }
 
-  resourceCreated(type: string, resource: object): void {
-    this.realWork.created(type, resource);
+  /** Validates an argument of the API. The run fails even if the node catches the error. */
+  check<T, R>(validate: (value: T, field: string) => R, value: T, field: string): R {
+    try {
+      return validate(value, field);
+    } catch (error) {
+      this.fail(error);
+      throw error;
+    }
   }
 
-  rejectIo(name: string): Error {
-    const error = ioError(name, this.host.site());
+  /** Warns about a use of the API that is probably a mistake, once for each role and subject. */
+  warn(subject: string, text: string, site: Error | undefined): void {
+    this.host.warn('async-api', `${this.node.role}: ${subject}`, text, () => site);
+  }
+
+  resourceCreated(type: string, resource: object): void {
+    this.turns.realWork.created(this, type, resource);
+  }
+
+  rejectIo(name: string, remedy?: string): Error {
+    const error = ioError(name, this.host.site(), remedy);
     this.fail(error);
     return error;
   }
@@ -139,10 +160,17 @@ export class NodeLoop implements EventLoop {
    */
   admits(action: string, data?: unknown): boolean {
     const { node } = this;
-    if (current === this) node.world.guards.asyncObserver?.acted?.(node, action, data);
+    if (this.isShowing) this.fail(new SetUpError(`node.show of ${node.id}`, `a function that ${action}`, SHOW_REMEDY));
+    else if (current === this) node.world.guards.asyncObserver?.acted?.(node, action, data);
     else if (current !== undefined) current.fail(sharedMemory(node, current.node));
     else if (!this.host.hasEnded && !node.world.queue.isClosed) throw outsideTurn(node);
-    return current === this;
+    return current === this && !this.isShowing && !this.process.hasExited;
+  }
+
+  /** Calls `done` in a turn after `cost` µs, as the thread pool does. */
+  afterWork(cost: number, done: () => void): void {
+    const bound = builtIn('node:async_hooks').AsyncResource.bind(done);
+    this.begin(new Delay(Math.max(MIN_WORK, Math.round(cost))), () => bound());
   }
 
   /** Returns the stack, if the run needs source lines. Taking it for every operation would be slow. */

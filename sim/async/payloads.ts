@@ -1,7 +1,89 @@
+/** Copies the data that leaves a node's memory, and finds the parts that no network or disk could carry. */
+import { builtInTypeOf } from '../base/built-in.ts';
+import { isObject } from '../base/objects.ts';
+import { isInstance } from '../world/user-objects.ts';
 import type { NodeLoop } from './node-loop.ts';
+
+export const isPromise = (value: unknown): boolean => isObject(value) && builtInTypeOf(value) === 'Promise';
 
 const publicFieldsOf = (instance: object): object => ({ ...instance });
 
-/** Returns the copy of a message or a reply. As with `structuredClone`, a class instance becomes plain data. */
+/** Returns the copy of a value for the engine. As with `structuredClone`, a class instance becomes plain data. */
 export const copyMessage = <T>({ node }: NodeLoop, value: T): T =>
   typeof value === 'object' ? node.world.guards.copier.copy(value, publicFieldsOf) : value;
+
+interface Field {
+  /** The way from the whole value, such as `.jobs[0]`. */
+  readonly path: string;
+  readonly value: unknown;
+  readonly isInInstance: boolean;
+  replace(value: unknown): void;
+}
+
+/** Yields a value and everything in it, without recursion. */
+function* fieldsOf(whole: Field): Generator<Field> {
+  const fields = [whole];
+  const seen = new Set<unknown>();
+  for (const field of fields) {
+    yield field;
+    const { path, value: owner } = field;
+    if (!isObject(owner) || ArrayBuffer.isView(owner) || seen.has(owner)) continue;
+    seen.add(owner);
+    const isInInstance = field.isInInstance || isInstance(owner);
+    const add = (step: string, value: unknown, replace: Field['replace']): unknown =>
+      fields.push({ path: path + step, value, isInInstance, replace });
+    const type = builtInTypeOf(owner);
+    const map = owner as Map<unknown, unknown>;
+    const set = owner as Set<unknown>;
+    if (type === 'Map') map.forEach((item, key) => add(`.get(${String(key)})`, item, (next) => map.set(key, next)));
+    if (type === 'Set') set.forEach((item) => add('[…]', item, (next) => set.delete(item) && set.add(next)));
+    for (const [key, item] of Object.entries(owner))
+      add(Array.isArray(owner) ? `[${key}]` : `.${key}`, item, (next) => Reflect.set(owner, key, next));
+  }
+}
+
+interface Origin {
+  /** The user's code, if it is not on the stack. */
+  readonly site?: Error | undefined;
+  readonly flatten?: ((instance: object) => object) | undefined;
+}
+
+/**
+ * Returns the copy of a message or a stored value. `kind` and `name` describe it, as in `the message` and `vote`.
+ *
+ * A promise lacks its `await`, which is an error. A function or a class's promise may be a harmless part of an object, so it gets
+ * a warning, and only a call of the function's copy is an error.
+ */
+export function copyData<T>(loop: NodeLoop, value: T, kind: string, name: string, origin: Origin = {}): T {
+  if (typeof value !== 'object' && typeof value !== 'function') return value;
+  const { copier } = loop.node.world.guards;
+  let copy: unknown = copier.copy(value, origin.flatten ?? publicFieldsOf);
+  const { hasPromise, hasFunction } = copier;
+  if (!hasPromise && !hasFunction) return copy as T;
+  const placeOf = (path: string): string =>
+    `${path === '' ? '' : `the field ${path.replace(/^\./, '')} of `}${kind} ${name}`;
+  const warn = (path: string, type: string): void =>
+    loop.warn(
+      `${type} in ${kind}`,
+      `${placeOf(path)} is ${type}, which cannot leave the node's memory: use plain data`,
+      origin.site ?? loop.site(),
+    );
+  if (hasPromise)
+    for (const field of fieldsOf({ path: '', value, isInInstance: false, replace() {} })) {
+      if (!isPromise(field.value)) continue;
+      if (!field.isInInstance)
+        loop.reject(`${placeOf(field.path)} is a promise, whose value would be lost: await it first`);
+      warn(field.path, 'a promise');
+    }
+  for (const field of fieldsOf({ path: '', value: copy, isInInstance: false, replace: (next) => void (copy = next) })) {
+    if (typeof field.value !== 'function') continue;
+    warn(field.path, 'a function');
+    // A snapshot of the receiver's state may call it, as with `toJSON`.
+    field.replace(function (this: unknown): unknown {
+      const text = `${placeOf(field.path)} is a function, which cannot leave the node's memory: use plain data`;
+      const caller = loop.host.node?.eventLoop as NodeLoop | undefined;
+      return caller === undefined ? { ...Object(this) } : caller.reject(text);
+    });
+  }
+  return copy as T;
+}

@@ -33,6 +33,9 @@ export class ConfigError extends Error {
   }
 }
 
+/** Reports a mistake in the scenario that shows only while its code runs. It is not a failure of that run. */
+export class SetUpError extends ConfigError {}
+
 /** Returns undefined if `make` throws a ConfigError. Other errors propagate. */
 export function unlessInvalid<T>(make: () => T): T | undefined {
   try {

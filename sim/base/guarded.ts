@@ -1,6 +1,6 @@
 import { AssertionError } from './assert.ts';
-import { requireSynchronous, PromiseError } from './synchronous.ts';
-import { CheckError, ConfigError, SimulationError } from './errors.ts';
+import { requireSynchronous } from './synchronous.ts';
+import { CheckError, ConfigError, SetUpError, SimulationError } from './errors.ts';
 
 /** Returns true for invalid input and for bugs in Orrery. Neither is a failure of the simulated system. */
 export const isConfigOrInternalError = (error: unknown): boolean =>
@@ -32,16 +32,23 @@ function textOf(error: unknown): string {
   return `${error.name}: ${isAssertion ? error.message.replace(/\s+/g, ' ').trim() : error.message}`;
 }
 
+const remedies = new WeakMap<object, string>();
+
+/** Returns `error` with advice that its report adds. Unlike the message, the advice does not identify the failure. */
+export const withRemedy = (error: Error, remedy: string): Error => (remedies.set(error, `: ${remedy}`), error);
+
+const remedyOf = (error: unknown): string => remedies.get(error as object) ?? '';
+
 /** Returns the error that `guarded` throws for an exception. */
 export function located(error: unknown, where: string | (() => string), passes: (error: unknown) => boolean): unknown {
-  if (error instanceof SimulationError || error instanceof PromiseError || passes(error)) return error;
+  if (error instanceof SimulationError || error instanceof SetUpError || passes(error)) return error;
   const place = typeof where === 'string' ? where : where();
-  return new SimulationError('exception', `${place} threw ${textOf(error)}`, { cause: error });
+  return new SimulationError('exception', `${place} threw ${textOf(error)}${remedyOf(error)}`, { cause: error });
 }
 
 /** Returns the error to throw for an exception in a check. `detail` follows the check's name. */
 export function checkError(error: unknown, name: string, detail = ''): Error {
-  if (error instanceof CheckError || error instanceof PromiseError) return error;
+  if (error instanceof CheckError || error instanceof SetUpError) return error;
   const rule = error instanceof SimulationError ? error.rule : 'exception';
   return new CheckError(rule, `the check “${name}”${detail} threw ${textOf(error)}`, { cause: error });
 }

@@ -1,7 +1,4 @@
-import { ConfigError } from './errors.ts';
-
-/** Reports that user code returned a promise. This is a mistake in the scenario, and not a failure of one run. */
-export class PromiseError extends ConfigError {}
+import { SetUpError } from './errors.ts';
 
 /**
  * Returns `value` after checking that it is not a promise, because a run never waits for the host.
@@ -16,5 +13,5 @@ export function requireSynchronous<T>(
   // The promise is never awaited. Without a handler, its rejection would terminate the process.
   (value as { catch(handle: () => void): unknown }).catch(() => undefined);
   const name = typeof field === 'string' ? field : field();
-  throw new PromiseError(name, 'a promise', `a synchronous result: ${why}, so remove async`);
+  throw new SetUpError(name, 'a promise', `a synchronous result: ${why}, so remove async`);
 }

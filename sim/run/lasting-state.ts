@@ -4,13 +4,16 @@
  *
  * The first run of a scenario is the only one that sees such state unchanged, and a later one may be the first to change it after
  * a fault. So the runs with the numbers 1, 2, 4, 8 and so on are repeated.
+ *
+ * Nodes that each overwrite a global share it without any trace in the next run. The repetition therefore gives each boot its
+ * own copy of the globals that the nodes have changed.
  */
 import { valueAt } from '../base/collections.ts';
 import { SimulationError } from '../base/errors.ts';
 import { truncate } from '../base/text.ts';
 import { instantText } from '../base/time.ts';
 import { stateFields } from '../trace/state-fields.ts';
-import { asyncTraitsOf, type AsyncObserver } from '../world/event-loop.ts';
+import { asyncTraitsOf, type AsyncObserver, type Globals } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
 import type { World } from '../world/world.ts';
 import { uncounted } from './counting-runs.ts';
@@ -26,6 +29,8 @@ const LONGEST_TEXT = 160;
 interface Usage {
   runs: number;
   isWatched: boolean;
+  hasRun: boolean;
+  readonly globals: Globals;
 }
 
 /** Tools copy a scenario to wrap its `build`, so the key is a function that all copies have, unless the scenario is malformed. */
@@ -34,11 +39,13 @@ const usageOf = (scenario: Scenario): Usage =>
   valueAt(usages, typeof scenario.duration === 'function' ? scenario.duration : scenario, () => ({
     runs: 0,
     isWatched: false,
+    hasRun: false,
+    globals: new Map(),
   }));
 
 /**
  * Makes the scenario's runs look for lasting state, and returns whether it has not run yet. Without it, a run is repeated only if
- * it passes after a reboot, so that a test's spies are usually called once.
+ * it has changed a global or passes after a reboot, so that a test's spies are usually called once.
  */
 export function watchLastingState(scenario: Scenario): boolean {
   const usage = usageOf(scenario);
@@ -49,6 +56,7 @@ export function watchLastingState(scenario: Scenario): boolean {
 /** What the async nodes of one run have done. */
 export class ActionLog implements AsyncObserver {
   readonly entries: { readonly node: Node; readonly text: string }[] = [];
+  readonly changedGlobals: Globals = new Map();
 
   acted(node: Node, action: string, data: unknown): void {
     if (this.entries.length >= MOST_ACTIONS) return;
@@ -74,9 +82,10 @@ export class ActionLog implements AsyncObserver {
 export function beginActionLog(scenario: Scenario, { guards }: World, hasFaults: boolean): ActionLog | undefined {
   if (!guards.hasAsyncNodes || guards.asyncObserver !== undefined) return undefined;
   const usage = usageOf(scenario);
-  if (!usage.isWatched && !hasFaults) return undefined;
-  const number = ++usage.runs;
-  return (number & (number - 1)) === 0 ? (guards.asyncObserver = new ActionLog()) : undefined;
+  const number = usage.isWatched || hasFaults ? ++usage.runs : undefined;
+  const isDue = number === undefined ? !usage.hasRun || usage.globals.size > 0 : (number & (number - 1)) === 0;
+  usage.hasRun = true;
+  return isDue ? (guards.asyncObserver = new ActionLog()) : undefined;
 }
 
 const passesAfterReboot = ({ nodes, guards }: World, { status, operations }: RunResult): boolean =>
@@ -93,8 +102,10 @@ export function rejectLastingState(
   first: { readonly world: World; readonly log: ActionLog; readonly result: RunResult },
   repeat: (scenario: Scenario) => unknown,
 ): void {
-  if (!usageOf(scenario).isWatched && !passesAfterReboot(first.world, first.result)) return;
-  const second = new ActionLog();
+  const { isWatched, globals } = usageOf(scenario);
+  for (const [key, before] of first.log.changedGlobals) if (!globals.has(key)) globals.set(key, before);
+  if (!isWatched && globals.size === 0 && !passesAfterReboot(first.world, first.result)) return;
+  const second = Object.assign(new ActionLog(), { ownGlobals: globals });
   let failure: unknown;
   let builds = 0;
   const build: Scenario['build'] = (context) => {
@@ -110,11 +121,16 @@ export function rejectLastingState(
   } catch (error) {
     failure = error;
   }
-  const difference = differenceOf(first.log.entries, second.entries, failure);
+  const difference = differenceOf(first.log.entries, second.entries, failure, globals);
   if (difference !== undefined) throw difference;
 }
 
-function differenceOf(first: ActionLog['entries'], second: ActionLog['entries'], failure: unknown): Error | undefined {
+function differenceOf(
+  first: ActionLog['entries'],
+  second: ActionLog['entries'],
+  failure: unknown,
+  globals: Globals,
+): Error | undefined {
   let i = 0;
   while (i < first.length && first[i]?.text === second[i]?.text && first[i]?.node.id === second[i]?.node.id) i++;
   const node = (first[i] ?? second[i])?.node;
@@ -126,11 +142,14 @@ function differenceOf(first: ActionLog['entries'], second: ActionLog['entries'],
   );
   const remedy = asyncTraitsOf(node)?.isInline
     ? `Move the node's code to its own file, which is evaluated for each node at each boot: asyncNodes(world, '${node.role}', ids, { main: './${node.role}.ts' })`
-    : "Look for a property of globalThis or of one of Node's modules, or a variable of the scenario's file";
+    : "Look for an undeclared variable, a property of a built-in object or of one of Node's modules, or a variable of the scenario's file";
+  const names = [...globals.keys()].map((key) => `globalThis.${String(key)}`).join(', ');
+  const [example, change] =
+    names === '' ? ["a module's variable", ''] : [names, ', in which each boot has its own globals'];
   const sentences = [
-    `state outlives a run, such as a module's variable, so it would also survive a crash`,
+    `state outlives a run, such as ${example}, so it would also survive a crash`,
     `In one run, ${one}`,
-    `In the next with the same seed, ${other}${failure instanceof Error ? ` (${failure.message})` : ''}`,
+    `In the next with the same seed${change}, ${other}${failure instanceof Error ? ` (${failure.message})` : ''}`,
     remedy,
   ];
   return new LastingStateError('determinism', sentences.join('. '));

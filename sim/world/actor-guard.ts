@@ -48,7 +48,7 @@ export class ActorGuard {
   /** The classes whose instances were written to a disk, each with its warning if it has one. */
   private readonly storedClasses = new Map<unknown, ActorWarning[]>();
   /** V8 would allocate a function literal in the old generation, where it keeps a finished world alive. */
-  private readonly flatten = this.publicFieldsOf.bind(this);
+  readonly flatten = this.publicFieldsOf.bind(this);
 
   constructor(world: World, role: string, copier: PayloadCopier) {
     this.world = world;

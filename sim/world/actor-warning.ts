@@ -8,6 +8,7 @@ export const ACTOR_WARNING_CODES = [
   'host-async',
   'host-random',
   'host-time',
+  'async-api',
 ] as const;
 
 /** A mistake in an actor's code, such as a wait without `yield*`. */

@@ -225,6 +225,11 @@ export class Disk implements DiskView {
     return { op, fails: failedBy !== undefined && failedBy.length > 0 };
   }
 
+  /** Drops the writes that a failed fsync has lost from the page cache, so that reads no longer see them. */
+  evictLostWrites(): void {
+    this.cached = this.durableWithPending();
+  }
+
   /** Returns every log with all its records, including the damaged ones. The values must not be changed. */
   scan(): (readonly [file: string, records: readonly Stored[]])[] {
     return [...this.cached].map(([name, file]) => [name, file.entries]);

@@ -3,6 +3,8 @@ import { isObject } from '../base/objects.ts';
 import { sourceLine } from '../base/source-line.ts';
 import { ms, type Micros } from '../base/time.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
+import { DISPOSE } from './host-timer.ts';
+import { OutsidePromises } from './outside-promises.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 /** The subjects of the warning `host-async`. Users list them to accept it. */
@@ -56,7 +58,7 @@ const REWRITE = 'use a flow or a timer, or run asynchronous code with asyncNodes
 const UNREAD = `a promise settles, but nothing can wait for it, so its result or its error is lost: ${REWRITE}`;
 const NO_NODE = 'start it in init or in a handler';
 const REAL_TIMER =
-  'call the global function itself, and neither a stub nor a reference that was saved before the run. The command line and assertHolds allow saved references';
+  'call the global function itself, and neither a stub nor a reference that was saved before the run. A module that is imported after orrery/test may save one';
 
 const problemOf = (kind: CallbackKind): string =>
   kind === 'I/O' ? 'real I/O cannot finish during a run' : `the callback of ${kind} did not run`;
@@ -79,6 +81,7 @@ export class DroppedCallbacks {
   /** The first place at which a node has settled one of these promises. */
   private settledAt: Error | undefined = undefined;
   private tracedResources = 0;
+  private outside: OutsidePromises | undefined = undefined;
 
   constructor(host: SimulatedHost) {
     this.host = host;
@@ -104,8 +107,8 @@ export class DroppedCallbacks {
   }
 
   /** A promise has a parent after `then` or `await`. One that is only created, such as a library's `whenReady`, is harmless. */
-  promiseCreated(promise: object, parent: unknown): void {
-    if (this.host.isInTurn) return;
+  promiseCreated(promise: object, parent: object | undefined): void {
+    if (this.host.isInTurn) return (this.outside ??= new OutsidePromises(this.host)).created(promise, parent);
     (this.promises ??= new WeakSet()).add(promise);
     if (parent !== undefined) this.note('a promise');
   }
@@ -167,14 +170,15 @@ export class DroppedCallbacks {
   /** Cancels one of the host's timers. Returns false if `handle` is none that was set during the run. */
   cancelHostTimer(handle: unknown): boolean {
     if (!isObject(handle) || !this.possible.delete(handle)) return false;
-    (handle as Partial<Disposable>)[Symbol.dispose]?.();
+    (handle as Partial<Record<symbol, () => void>>)[DISPOSE]?.();
     return true;
   }
 
   /** Call it only after the last event. */
   warnings(): ActorWarning[] {
-    if (this.settledAt === undefined || this.certain.has('a promise')) return this.drops();
-    return [...this.drops(), actorWarning('host-async', 'a promise', sourceLine(this.settledAt), UNREAD)];
+    const all = [...this.drops(), ...(this.outside?.warnings() ?? [])];
+    if (this.settledAt === undefined || this.certain.has('a promise')) return all;
+    return [...all, actorWarning('host-async', 'a promise', sourceLine(this.settledAt), UNREAD)];
   }
 
   /** Returns the warnings about code that did not run. */

@@ -3,12 +3,19 @@ import type { Node } from './node.ts';
 
 /** The event loop of one incarnation of an async node. */
 export interface EventLoop {
+  readonly process: {
+    /** Whether the code that is still running belongs to a process that has exited, so that it must have no effect. */
+    readonly hasExited: boolean;
+    /** Ends the process or the run, and returns the error that unwinds the stack. `call` is the text of the call. */
+    exit(call: string, code: unknown): Error;
+    kill(pid: unknown, signal: unknown): true;
+  };
   /** Runs a callback of the node, and then all its ticks and promise jobs. */
   turn(callback: () => void): void;
   /** Called for each asynchronous resource that Node creates in a turn. `type` is its name in `node:async_hooks`. */
   resourceCreated(type: string, resource: object): void;
   /** Ends the run after this turn, even if the node catches the error, which is returned. `name` is the function. */
-  rejectIo(name: string): Error;
+  rejectIo(name: string, remedy?: string): Error;
   /** Resets the connections to the peers that a fault affects, and returns their number. */
   resetConnections(isAffected: (peer: Node) => boolean): number;
 }
@@ -21,8 +28,15 @@ export abstract class Segment {
   abstract refused(): void;
 }
 
+/** Properties of the global object, as they were before a run changed them. */
+export type Globals = Map<string | symbol, PropertyDescriptor | undefined>;
+
 /** Follows what async nodes do, in the runs that look for a source line or for state that outlives a run. */
 export interface AsyncObserver {
+  /** The run adds the globals that it changes. */
+  readonly changedGlobals?: Globals;
+  /** The globals of which each boot gets its own, starting from the value given here. */
+  readonly ownGlobals?: Globals;
   /** Called while the user's code calls the node's API. `data` is the message or value. */
   acted?(node: Node, action: string, data: unknown): void;
   /** Called while the user's code replaces the state that it shows. */
@@ -38,6 +52,8 @@ export interface AsyncTraits {
   /** False if each boot evaluates the node's own file. */
   readonly isInline: boolean;
   readonly storageErrors: boolean;
+  /** Whether `process.exit` ends only the node. */
+  readonly mayExit: boolean;
 }
 
 export const asyncTraitsOf = ({ actor }: Pick<Node, 'actor'>): AsyncTraits | undefined =>

@@ -8,6 +8,8 @@ import { valueAt } from '../base/collections.ts';
 import { standIns } from '../base/stand-ins.ts';
 import { CLOCKS } from './host-clocks.ts';
 import { CONSOLE } from './host-console.ts';
+import { EXITS } from './host-exit.ts';
+import { forwarders, ORIGINAL } from './host-forwarders.ts';
 import type { HostFunction, Owner, Replacement } from './host-functions.ts';
 import { LOCAL_FUNCTIONS } from './host-locale.ts';
 import { holderOf, Patch, type Properties } from './host-patch.ts';
@@ -17,6 +19,7 @@ import type { AsyncResourceClass, SimulatedHost } from './simulated-host.ts';
 
 interface NodeModules {
   'node:module': { syncBuiltinESMExports(): void };
+  'node:util': { inspect(value: unknown, options: object): string };
   'node:v8': { readonly promiseHooks: { createHook(hooks: object): () => void } };
   'node:async_hooks': {
     readonly AsyncResource: AsyncResourceClass;
@@ -25,12 +28,12 @@ interface NodeModules {
 }
 
 type ModuleOf<Name> = Name extends keyof NodeModules ? NodeModules[Name] : object;
-type Globals = Record<string, object | undefined> & { process?: { getBuiltinModule?(name: string): unknown } };
+type Globals = Record<string, object | undefined> & {
+  process?: { exitCode?: unknown; getBuiltinModule?(name: string): unknown };
+};
 type Undo = () => unknown;
 
 const globals = globalThis as unknown as Globals;
-/** The key of a wrapper's original. Jest loads an engine for each test file, and their wrappers must not pile up. */
-const ORIGINAL = Symbol.for('orrery.original');
 
 let active: SimulatedHost | undefined;
 let whileLoading: (() => SimulatedHost | undefined) | undefined;
@@ -52,12 +55,12 @@ export const nodeModule = <Name extends string>(name: Name): ModuleOf<Name> | un
 
 const originalOf = (given: HostFunction): HostFunction => Reflect.get(given, ORIGINAL) ?? given;
 
-const isModule = ({ path }: Owner): boolean => path[0]?.startsWith('node:') === true;
+const isModule = ({ path, root }: Owner): boolean => root !== undefined || path[0]?.startsWith('node:') === true;
 
-function objectOf(owner: Owner): Properties | undefined {
-  if (isModule(owner)) return nodeModule(owner.path[0] as string) as Properties | undefined;
-  let object: Properties | undefined = globals;
-  for (const key of owner.path) object = object?.[key] as Properties | undefined;
+function objectOf({ path, root = globals }: Owner): Properties | undefined {
+  let object = root as Properties | undefined;
+  for (const key of path)
+    object = (key.startsWith('node:') ? nodeModule(key) : object?.[key]) as Properties | undefined;
   return object;
 }
 
@@ -73,6 +76,7 @@ const hasFakeTimers = (): boolean => isFake(globals['Date']) || isFake(globals['
 /** One property of the host. */
 class Slot {
   private readonly key: string;
+  private readonly path: string;
   private readonly owner: Owner;
   private readonly replacement: Replacement;
   private readonly wrappers = new WeakMap<HostFunction, HostFunction>();
@@ -84,6 +88,7 @@ class Slot {
   constructor(owner: Owner, key: string, replacement: Replacement) {
     this.owner = owner;
     this.key = key;
+    this.path = owner.root === undefined ? [...owner.path, key].join('.') : '';
     this.replacement = replacement;
     this.isInModule = isModule(owner);
     // Node takes time to load crypto, so its functions are first seen in a run.
@@ -124,7 +129,9 @@ class Slot {
     if (object === undefined) return undefined;
     const found = replacement.isGetter ? Object.getOwnPropertyDescriptor(object, key)?.get : object[key];
     if (typeof found !== 'function') return undefined;
-    if (found === this.last?.wrapper) return undefined;
+    const forwarder = forwarders()?.get(this.path);
+    if (forwarder !== undefined) forwarder.target = this.wrapperOf(forwarder.original);
+    if (found === this.last?.wrapper || found === forwarder?.proxy) return undefined;
     if (found !== this.last?.found || object !== this.last.object) {
       const wrapper = this.wrapperOf(found as HostFunction);
       if (wrapper === found) return undefined;
@@ -139,7 +146,7 @@ class Slot {
   }
 }
 
-function simulating(original: HostFunction, { call, construct }: Replacement): HostFunction {
+function simulating(original: HostFunction, { call, construct, create }: Replacement): HostFunction {
   const wrapper: HostFunction = new Proxy(original, {
     get: (_, key, self) => (key === ORIGINAL && self === wrapper ? original : Reflect.get(original, key)),
     apply(_, self, args) {
@@ -149,10 +156,11 @@ function simulating(original: HostFunction, { call, construct }: Replacement): H
       return call(host, args, original, self);
     },
     construct(_, args, type) {
-      const host = construct && currentHost();
+      const host = (construct ?? create) && currentHost();
       if (host !== undefined) host.substitutions++;
       const own = host && construct?.(host, args, original);
-      return Reflect.construct(original, own ?? args, type === wrapper ? original : type);
+      const instance = (): object => Reflect.construct(original, own ?? args, type === wrapper ? original : type);
+      return host && create ? create(host, instance, args) : instance();
     },
   });
   return wrapper;
@@ -183,8 +191,16 @@ const slotsOf = (owners: readonly Owner[]): Slots =>
     .toSorted((a, b) => b.path.length - a.path.length)
     .map((owner) => ({ owner, slots: Object.entries(owner.replacements).map((entry) => new Slot(owner, ...entry)) }));
 
-const ALL = slotsOf([...RANDOMNESS, ...CLOCKS, ...LOCAL_FUNCTIONS, CONSOLE, GLOBAL_TIMERS, ...OTHER_CALLBACKS]);
-const TIMERS_ONLY = ALL.filter(({ owner }) => owner === GLOBAL_TIMERS);
+const ALL = slotsOf([
+  ...RANDOMNESS,
+  ...CLOCKS,
+  ...LOCAL_FUNCTIONS,
+  CONSOLE,
+  GLOBAL_TIMERS,
+  ...OTHER_CALLBACKS,
+  ...EXITS,
+]);
+const BESIDE_PROGRAMS = ALL.filter(({ owner }) => owner === GLOBAL_TIMERS || EXITS.includes(owner));
 const further = new WeakMap<readonly Owner[], Slots>();
 
 const patches: Patch[] = [];
@@ -238,7 +254,7 @@ export function withHostWrappers<T>(work: () => T): T {
 /** Reports the promises and the other asynchronous resources of Node to the active run. */
 function watchCallbacks(): Undo {
   const stop = nodeModule('node:v8')?.promiseHooks.createHook({
-    init: (promise: object, parent: unknown) => active?.dropped.promiseCreated(promise, parent),
+    init: (promise: object, parent: object | undefined) => active?.dropped.promiseCreated(promise, parent),
     settled: (promise: object) => active?.dropped.promiseSettled(promise),
   });
   const hook = nodeModule('node:async_hooks')?.createHook({
@@ -257,12 +273,15 @@ export function interceptHost(host: SimulatedHost): () => void {
   const outer = active;
   const FakeDate = globals['Date'] as new () => { getTime(): number };
   if (isFake(FakeDate)) host.fakeEpochMs = outer?.fakeEpochMs ?? new FakeDate().getTime();
-  const restore = replaceFunctions(host.isBesidePrograms ? TIMERS_ONLY : ALL);
+  const restore = replaceFunctions(host.isBesidePrograms ? BESIDE_PROGRAMS : ALL);
   const stopWatching = outer === undefined && !host.isBesidePrograms ? watchCallbacks() : undefined;
   if (!host.isBesidePrograms) host.AsyncResource = nodeModule('node:async_hooks')?.AsyncResource;
+  const { process } = globals;
+  const exitCode = process?.exitCode;
   active = host;
   return () => {
     active = outer;
+    if (process !== undefined && process.exitCode !== exitCode) process.exitCode = exitCode;
     stopWatching?.();
     restore();
   };

@@ -47,6 +47,7 @@ const isRedirected = ({ node, world }: SimulatedHost): boolean =>
 function print({ node, world }: SimulatedHost, stream: PrintedLine['stream'], values: readonly unknown[]): void {
   const subject = node ?? world.nodes[0];
   if (world.isScreening || world.guards.isObserving || subject === undefined) return;
+  if (node?.eventLoop?.process.hasExited === true) return;
   const text = formatted(values, new Snapshots(subject));
   world.output.print({ at: world.now, node: node?.id ?? '(checks)', stream, text });
   if (node !== undefined) world.trace?.at('note', node, `${stream}: ${text}`, world.queue.currentCause);

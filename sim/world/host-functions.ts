@@ -10,6 +10,8 @@ export interface Replacement {
   readonly call: Substitute;
   /** Returns the arguments of a call with `new`. */
   readonly construct?: (host: SimulatedHost, args: unknown[], original: HostFunction) => unknown[];
+  /** Returns the result of a call with `new`. `instance` creates the usual one. */
+  readonly create?: (host: SimulatedHost, instance: () => object, args: unknown[]) => object;
   /** Is used instead of `call` if the caller of the run has put a stub there. Without it, the stub is left alone. */
   readonly stubbed?: Substitute;
   /** Whether the property is a getter. `call` then returns its value. */
@@ -20,6 +22,8 @@ export interface Replacement {
 export interface Owner {
   /** The path from the global object. A first key such as `node:crypto` names one of Node's modules. */
   readonly path: readonly string[];
+  /** An object of Node at which the path starts instead. */
+  readonly root?: object;
   /** Set if the JavaScript engine implements the functions, so that one with source text must be a stub. */
   readonly isNative?: true;
   readonly replacements: Readonly<Record<string, Replacement>>;

@@ -27,7 +27,8 @@ export class Patch {
     this.wrapper = wrapper;
     this.isGetter = replacement.isGetter === true;
     const { prototype } = found as { prototype?: Properties };
-    this.instances = replacement.construct && prototype?.constructor === found ? prototype : undefined;
+    this.instances =
+      (replacement.construct ?? replacement.create) && prototype?.constructor === found ? prototype : undefined;
   }
 
   /** Returns false if the property is read-only. */

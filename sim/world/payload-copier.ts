@@ -20,6 +20,8 @@ const MAX_RECURSION = 50;
 /** Returns the data that stands for an object with methods. */
 type Flatten = (instance: object) => unknown;
 
+const isReference = (value: unknown): boolean => typeof value === 'object' || typeof value === 'function';
+
 const BOXES = ['Boolean', 'Number', 'String', 'BigInt'];
 const ERRORS = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError, Error];
 
@@ -64,6 +66,9 @@ function errorLike(source: object): Error {
 export class PayloadCopier {
   /** The number of objects in the last payload. */
   objects = 0;
+  /** Whether the last payload has a function. */
+  hasFunction = false;
+  hasPromise = false;
   private readonly nodes: readonly { readonly ref: NodeRef }[];
   private readonly mayHaveProxies: boolean;
   private originals: Set<object> | undefined = undefined;
@@ -83,6 +88,8 @@ export class PayloadCopier {
   /** Without `flatten`, a class instance is passed as it is, because private fields cannot be copied. */
   copy<T>(payload: T, flatten?: Flatten): T {
     this.objects = 0;
+    this.hasFunction = false;
+    this.hasPromise = false;
     this.depth = 0;
     this.bySource = undefined;
     this.flatten = flatten;
@@ -99,7 +106,10 @@ export class PayloadCopier {
   }
 
   private any(given: unknown): unknown {
-    if (!isObject(given)) return given;
+    if (!isObject(given)) {
+      this.hasFunction ||= typeof given === 'function';
+      return given;
+    }
     const value = this.mayHaveProxies ? this.withoutProxy(given) : given;
     if (!Array.isArray(value) && isNodeRef(value, this.nodes)) return value;
     const known = this.find(value);
@@ -124,7 +134,7 @@ export class PayloadCopier {
 
   private finishList(copy: unknown[], hasFields: boolean): void {
     if (hasFields) this.finishFields(copy);
-    else for (let i = 0; i < copy.length; i++) if (typeof copy[i] === 'object') copy[i] = this.any(copy[i]);
+    else for (let i = 0; i < copy.length; i++) if (isReference(copy[i])) copy[i] = this.any(copy[i]);
   }
 
   private record(source: object): unknown {
@@ -133,7 +143,7 @@ export class PayloadCopier {
     this.depth++;
     for (const key in copy) {
       const field = copy[key];
-      if (isObject(field)) copy[key] = this.any(field);
+      if (isReference(field)) copy[key] = this.any(field);
     }
     this.depth--;
     return copy;
@@ -170,6 +180,7 @@ export class PayloadCopier {
     const builtIn = copyBuiltIn(value);
     if (builtIn !== undefined) return builtIn;
     const type = builtInTypeOf(value);
+    this.hasPromise ||= type === 'Promise';
     if (BOXES.includes(type)) return Object(value.valueOf());
     if (type === 'Error' && (flatten !== undefined || isBuiltInError(value))) return this.begin(errorLike(value));
     if (isInstance(value) && flatten === undefined) {
@@ -213,7 +224,7 @@ export class PayloadCopier {
     const record = copy as Record<string, unknown>;
     for (const key in record) {
       const field = record[key];
-      if (isObject(field)) record[key] = this.any(field);
+      if (isReference(field)) record[key] = this.any(field);
     }
   }
 

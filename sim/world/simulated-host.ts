@@ -173,9 +173,9 @@ export class SimulatedHost {
   }
 
   /** Warns once about each subject, with the line of its first use. */
-  warn(code: 'host-random' | 'host-time', subject: string, text: string): void {
+  warn(code: ActorWarning['code'], subject: string, text: string, site?: () => Error | undefined): void {
     if (this.found.has(subject) || this.world.guards.isObserving) return;
-    this.found.set(subject, actorWarning(code, subject, sourceLine(this.site()), text));
+    this.found.set(subject, actorWarning(code, subject, sourceLine(site ? site() : this.site()), text));
   }
 
   warnOfStub(code: 'host-random' | 'host-time', name: string): void {

@@ -4,7 +4,7 @@ import { activeHost, nodeModule } from './host-calls.ts';
 const WITH_IO =
   /^(_http_|_tls_)|^(child_process|cluster|dgram|dns|fs|http2?|https|inspector|net|repl|sqlite|test|tls|trace_events|wasi|worker_threads)(\/|$)/;
 /** The functions of those modules that only compute. */
-const COMPUTING = /^(isIP|validateHeader)/;
+const COMPUTING = /^(isIP|validateHeader|MessageChannel|MessagePort|receiveMessageOnPort)/;
 
 export const AS_PROGRAM = 'run code that needs it as a program with machines()';
 

@@ -111,12 +111,10 @@ test('a package that opens a file for writing is named', async () => {
   expect(error).toMatch(/fs\.openSync\(\) in the package package is real I/);
 });
 
-test('a file without a default export is an error', async () => {
-  expect((await play(fileOf('export const main = () => {};'))).error).toMatch(/peer\.ts needs .* default export/);
-});
-
 test.each([
   ['is missing', () => ({ main: './missing.ts' }), /existing file.*test.async.missing\.ts/],
+  ['has no default export', () => fileOf('export const main = () => {};'), /peer\.ts.* default export/],
+  ['exports a class', () => fileOf('export default class {}'), /peer\.ts.* default export/],
   ['has a syntax error', () => fileOf('\nexport default (;'), /peer\.ts:2:17/],
   ['waits at its top level', () => fileOf('await 1; export default () => {};'), /move the await/],
 ])('a file that %s is rejected', async (_, main, message) => {
@@ -153,13 +151,6 @@ test('the runs that a check starts are no lasting state', async () => {
   watchLastingState(scenario);
   const result = await inOwnTurn(() => run(scenario, { faults: [crash({ node: 'a', at: '2s', for: '500ms' })] }));
   expect(result.status).toBe('violated');
-});
-
-test('state on globalThis outlives the run of a file too', async () => {
-  const main = fileOf(`const key = Symbol.for('test.next');
-    export default (node) => void setInterval(() => node.send('sink', 'id', (globalThis[key] = (globalThis[key] ?? 0) + 1)), 200);`);
-  await expect(play(main, { ...UNIQUE_IDS, faults })).rejects.toThrow(/state outlives a run.*globalThis/);
-  delete globalThis[Symbol.for('test.next')];
 });
 
 const property = (scenario) =>

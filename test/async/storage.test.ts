@@ -32,6 +32,12 @@ const commands = fc.oneof(
   { weight: 3, arbitrary: fc.tuple(fc.constant('put'), keys, fc.jsonValue({ maxDepth: 1 })) },
   fc.tuple(fc.constantFrom('delete', 'get'), keys),
   fc.tuple(fc.constant('list'), ranges),
+  fc.tuple(
+    fc.constant('batch'),
+    fc.array(
+      fc.record({ type: fc.constantFrom('put', 'delete'), key: keys, value: fc.nat() }, { noNullPrototype: true }),
+    ),
+  ),
 );
 
 function referenceOf(map = new Map()) {
@@ -39,6 +45,9 @@ function referenceOf(map = new Map()) {
     put: (key, value) => void map.set(key, value),
     delete: (key) => void map.delete(key),
     get: (key) => map.get(key),
+    batch(changes) {
+      for (const { type, key, value } of changes) this[type](key, value);
+    },
     list({ prefix = '', start = '', end, reverse, limit } = {}) {
       const inRange = ([key]) => key.startsWith(prefix) && key >= start && (end === undefined || key < end);
       const entries = [...map].filter(inRange).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -135,3 +144,63 @@ test.each([
   expect(['disk-full', 'fsync-fail'].filter((kind) => generated.has(kind))).toEqual(kinds);
   expect(generated).toContain('torn-write');
 });
+
+const SLOW_DISK = { fsync: { kind: 'constant', value: 200_000 } };
+
+/** Returns the sets of keys that a crash leaves of the three that `write` stores, over many seeds. */
+async function survivorsOf(write, disk = {}) {
+  const main = async ({ storage }, note) => {
+    if (now() > 0) return note((await storage.list()).map(([key]) => key).join(''));
+    await sleep(900);
+    write(storage, ['a', 'b', 'c']);
+  };
+  const seen = new Set();
+  const options = { disk: { ...SLOW_DISK, ...disk } };
+  for (let seed = 0; seed < 60; seed++)
+    seen.add((await notesOf(main, { seed: `${seed}`, options, faults: [reboot()] }))[0]);
+  return [...seen].sort();
+}
+
+const oneByOne = (storage, all) => all.forEach((key) => storage.put(key, 1));
+
+test('a crash keeps all of a batch or none', async () => {
+  const atOnce = (storage, all) => storage.batch(all.map((key) => ({ type: 'put', key, value: 1 })));
+  expect(await survivorsOf(atOnce)).toEqual(['', 'abc']);
+});
+
+test('a crash reorders writes that were not awaited, unless the disk keeps a prefix', async () => {
+  expect(await survivorsOf(oneByOne)).toContain('bc');
+  expect(await survivorsOf(oneByOne, { crashKeeps: 'prefix' })).toEqual(['', 'a', 'ab', 'abc']);
+});
+
+const millis = (max) => fc.nat(max).map((n) => `${n}ms`);
+const diskFaults = fc.array(
+  fc
+    .tuple(fc.constantFrom(fsyncFail, fsyncFail, crash, kill, tornWrite), millis(300), fc.integer({ min: 1, max: 40 }))
+    .map(([fault, at, length]) => fault({ node: 'a', at, for: `${length}ms` })),
+  { maxLength: 8, size: 'max' },
+);
+
+test('every key that a read has returned or a write has acknowledged survives, under any disk faults', () =>
+  fc.assert(
+    fc.asyncProperty(diskFaults, fc.nat(), async (faults, seed) => {
+      const main = async ({ storage }, note) => {
+        if (now() > 900) return note({ kept: (await storage.list()).map(([key]) => key) });
+        while (now() < 400) {
+          const key = String(Math.random());
+          void storage.put(key, 1).then(
+            () => note(key),
+            () => {},
+          );
+          void storage.get(key).then((value) => value && note(key));
+          void storage.list().then((entries) => entries.slice(-3).forEach(([listed]) => note(listed)));
+          await sleep(4);
+        }
+      };
+      const options = { bootTime: '1ms', disk: { fsync: { kind: 'constant', value: 6_000 } } };
+      const notes = await notesOf(main, { seed: `${seed}`, options, duration: '2s', faults: [...faults, reboot()] });
+      const kept = new Set(notes.pop().kept);
+      expect([kept.size > 0, notes.filter((key) => !kept.has(key))]).toEqual([true, []]);
+    }),
+    { numRuns: 40 },
+  ));

@@ -7,8 +7,8 @@ import { type AstNode, isFunction, isNode, nameOf, walk } from './syntax.ts';
 
 const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'project', 'design', 'scenarios', 'testing'];
 
-/** It replaces the host's functions during a run, and never uses their results. */
-const HOST_WATCHER = 'sim/world/host-calls.ts';
+/** They replace the host's functions, and never use their results. */
+const HOST_WATCHERS = ['sim/world/host-calls.ts', 'sim/world/host-forwarders.ts'];
 
 /** The runtime of async nodes, and the scenarios that use it. Their promises and timers are simulated. */
 const ASYNC = /^(sim\/async\/|scenarios\/async[/-])/;
@@ -67,7 +67,7 @@ const EXACT_MATHS: ReadonlySet<string> = new Set([
 
 export const banned: Rule = (modules) =>
   modules
-    .filter((module) => isProduct(module.path) && module.path !== HOST_WATCHER && !ASYNC.test(module.path))
+    .filter((module) => isProduct(module.path) && !HOST_WATCHERS.includes(module.path) && !ASYNC.test(module.path))
     .flatMap((module) => check(module));
 
 function check(module: SourceModule): Finding[] {

@@ -312,6 +312,8 @@ export const ENTRIES: readonly string[] = [
   'cli/run/file-worker.ts',
   'services/postgres/bridge/thread.ts',
   'programs/os/passwords/hash-thread.ts',
+  'programs/node/crypto/thread.ts',
+  'testing/jest/set-up.ts',
   'cli/search/worker/search-worker.ts',
   'bench/main.ts',
   'bench/commands/election.ts',

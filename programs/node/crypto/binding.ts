@@ -3,11 +3,10 @@
  * numbers take them from the machine's seeded stream instead, and no job uses the host's thread pool.
  */
 import { noteHmacKey } from '../../os/base/signing-secrets.ts';
-import type { Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { derivedKey } from '../../os/passwords/derived-keys.ts';
 import { arrayBufferOf, bytesOf, integerOf, viewOf, type Bytes } from './integers.ts';
-import { jobClass, nativeJob, type Job } from './jobs.ts';
+import { jobClass, nativeJob, type CryptoHost, type Job } from './jobs.ts';
 import { agreementClasses } from './key-agreement.ts';
 import { seedKeyExports } from './key-export.ts';
 import { keyPairJobs } from './key-generation.ts';
@@ -74,15 +73,15 @@ function clearErrors(): void {
 }
 
 /** Lets S3 learn the secrets with which it verifies presigned URLs. */
-const hmacClass = ({ machine }: Thread): unknown =>
+const hmacClass = ({ machine }: CryptoHost): unknown =>
   class Hmac extends (native() as unknown as { Hmac: new () => { init(...args: unknown[]): void } }).Hmac {
     override init(...args: unknown[]): void {
-      noteHmacKey(machine.settings, args[1]);
+      if (machine !== undefined) noteHmacKey(machine.settings, args[1]);
       super.init(...args);
     }
   };
 
-export function cryptoBinding(thread: Thread): Record<string, unknown> {
+export function cryptoBinding(thread: CryptoHost): Record<string, unknown> {
   seedKeyExports();
   clearErrors();
   const binding: Record<string, unknown> = {

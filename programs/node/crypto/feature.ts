@@ -6,6 +6,7 @@ import { sharedModule } from '../realm/turn.ts';
 import { lazyGlobal, type Exports, type Feature, type Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { cryptoBinding, setFips } from './binding.ts';
+import type { CryptoHost } from './jobs.ts';
 
 /**
  * These modules start no job and stay shared. Native code, `util.types` and `structuredClone` know only one set of key
@@ -45,7 +46,7 @@ function keysWithoutStores(): Exports {
   return keys;
 }
 
-export const cryptoFeature = (thread: Thread): Feature => ({
+export const cryptoModules = (thread: CryptoHost): Feature => ({
   fresh: (fresh ??= ['crypto', ...modulesBelow('internal/crypto/').filter((id) => !SHARED.test(id))]),
   bindings: {
     crypto() {
@@ -56,6 +57,10 @@ export const cryptoFeature = (thread: Thread): Feature => ({
   },
   modules: { [KEYS]: () => ('kKeyFormatStore' in bindingOf('crypto') ? keysWithoutStores() : sharedModule(KEYS)) },
   loaded: { crypto: (exports) => void Object.assign(exports, { setEngine, setFips }) },
+});
+
+export const cryptoFeature = (thread: Thread): Feature => ({
+  ...cryptoModules(thread),
   install() {
     for (const name of ['crypto', 'Crypto', 'SubtleCrypto'])
       lazyGlobal(thread, name, () => thread.library('internal/crypto/webcrypto')[name]);

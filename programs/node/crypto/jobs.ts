@@ -9,6 +9,9 @@ import { native } from './native.ts';
 import { operationError, webCall } from './web-jobs.ts';
 import { asHost } from '../../os/base/as-host.ts';
 
+/** The part of a thread that its `crypto` needs. The thread of async nodes has no machine. */
+export type CryptoHost = Pick<Thread, 'random' | 'submit' | 'library'> & Partial<Pick<Thread, 'machine'>>;
+
 /** Returns the result of a job, or throws its error. */
 export type Work = () => unknown;
 
@@ -52,7 +55,7 @@ export function outcomeOf(work: Work): Outcome {
   }
 }
 
-export function jobClass(thread: Thread, name: string, job: Job): unknown {
+export function jobClass(thread: CryptoHost, name: string, job: Job): unknown {
   return class {
     declare ondone: (...outcome: Outcome) => void;
     readonly #mode: number;

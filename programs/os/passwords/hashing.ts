@@ -1,6 +1,7 @@
 /** Computes password hashes, and generates salts with which the runs of a search can share them. */
 import { createHash } from 'node:crypto';
-import { blockingCalls } from '../base/blocking-calls.ts';
+import { blockingCalls } from '../../../sim/internal.ts';
+import { asSimulator } from '../base/as-host.ts';
 import { derivedKey } from './derived-keys.ts';
 import type { MachineServices } from '../base/machine-services.ts';
 
@@ -31,7 +32,7 @@ const compute = blockingCalls<BcryptInput | Argon2Input>(
 );
 
 export const passwordHash = (input: BcryptInput | Argon2Input): Buffer =>
-  Buffer.from(derivedKey(Object.entries(input).flat(), () => compute(input) as Uint8Array).buffer);
+  Buffer.from(derivedKey(Object.entries(input).flat(), () => asSimulator(() => compute(input)) as Uint8Array).buffer);
 
 /** The lowest costs that all versions of the packages accept. */
 export const LOW_COST = { bcrypt: 4, memory: 2_048, time: 2 } as const;

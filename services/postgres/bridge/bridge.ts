@@ -1,6 +1,7 @@
 /** Calls the engines synchronously, so that SQL takes no virtual time. */
-import { blockingCalls } from '../../../programs/os/base/blocking-calls.ts';
+import { asSimulator } from '../../../programs/os/base/as-host.ts';
 import { isObject } from '../../../sim/base/objects.ts';
+import { blockingCalls } from '../../../sim/internal.ts';
 import { EngineFailure, StartFailure } from '../engine/failures.ts';
 import type { EngineRequest } from './protocol.ts';
 
@@ -8,7 +9,7 @@ const call = blockingCalls<EngineRequest>('services/postgres/bridge/thread', 'Po
 
 /** @throws EngineFailure */
 export function callEngine(request: EngineRequest): unknown {
-  const result = call(request);
+  const result = asSimulator(() => call(request));
   if (isObject(result) && 'startFailure' in result) throw new StartFailure(String(result.startFailure));
   return result;
 }

@@ -1,0 +1,53 @@
+/** The thread on which async nodes call the repeatable `crypto` of programs. Their own thread has no access to Node's internals. */
+import { RandomStream, type CryptoFailure, type CryptoRequest, type CryptoResponse } from '../../../sim/internal.ts';
+import { serveCalls } from '../../os/base/blocking-calls.ts';
+import { makeLibrary } from '../library/library.ts';
+import { cryptoModules } from './feature.ts';
+import type { CryptoHost } from './jobs.ts';
+
+type Callable = (...args: unknown[]) => unknown;
+
+let stream: RandomStream;
+let cost = 0;
+
+const host: CryptoHost = {
+  random: () => stream.next(),
+  library: (id) => load(id),
+  submit(job): void {
+    cost += job.cost ?? 0;
+    job.work?.();
+    queueMicrotask(job.done);
+  },
+};
+const { load } = makeLibrary(process, [cryptoModules(host)]);
+
+function failureOf(error: unknown): CryptoFailure {
+  const { name, message, code } = error as Error & { readonly code?: unknown };
+  return { name, message, code, isDomException: error instanceof DOMException };
+}
+
+/** Returns the results of a call. It throws at once only where the function itself does. */
+function call({ isSubtle, name, args }: CryptoRequest): Promise<readonly unknown[]> {
+  const owner = (isSubtle ? load('crypto')['subtle'] : load('crypto')) as Readonly<Record<string, Callable>>;
+  const method = (owner[name] as Callable).bind(owner, ...args);
+  if (isSubtle) return (async () => [await method()])();
+  let settle: Callable;
+  const results = new Promise<readonly unknown[]>((resolve, reject) => {
+    settle = (error, ...values) => (error ? reject(error as Error) : resolve(values));
+  });
+  method((...outcome: unknown[]) => settle(...outcome));
+  return results;
+}
+
+serveCalls(async (request: CryptoRequest): Promise<CryptoResponse> => {
+  stream = new RandomStream(request.seed, 'crypto');
+  cost = 0;
+  try {
+    return call(request).then(
+      (values) => ({ cost, values }),
+      (error: unknown) => ({ cost, failure: failureOf(error) }),
+    );
+  } catch (error) {
+    return { cost, failure: failureOf(error), isThrown: true };
+  }
+});

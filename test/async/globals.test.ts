@@ -1,0 +1,90 @@
+/** The globals that a node's file sets belong to its boot. Those that inline nodes share are detected. */
+import { join } from 'node:path';
+import { afterEach, expect, test } from '@jest/globals';
+import { always, ConfigError, crash } from '../../sim/index.ts';
+import { LastingStateError } from '../../sim/run/lasting-state.ts';
+import { temporaryFolders } from '../support/folders.ts';
+import { play } from './play.ts';
+
+const newFolder = temporaryFolders('globals');
+const fileOf = (text) => ({ main: join(newFolder({ 'peer.js': text }), 'peer.js') });
+const ids = ['a', 'b'];
+const faults = [crash({ node: 'a', at: '1s', for: '100ms' })];
+const linesOf = async (text, setting) => (await play(fileOf(text), setting)).output.lines.map((line) => line.text);
+
+afterEach(() => void delete globalThis.testValue);
+
+test.each([
+  ['an assignment', 'globalThis.testValue = id', 'testValue'],
+  ['Object.assign', 'Object.assign(global, { testValue: id })', 'globalThis.testValue'],
+  ['a getter', "Object.defineProperty(globalThis, 'testValue', { get: () => id })", 'testValue'],
+  ['a symbol', "globalThis[Symbol.for('testValue')] = id", "global[Symbol.for('testValue')]"],
+  ['a replaced function', 'fetch = () => id', 'fetch.length === 0 && globalThis.fetch()'],
+  ['a replaced class', 'globalThis.Map = class { id = id }', 'new Map().id'],
+  ['a replaced getter', 'globalThis.crypto = { id }', 'crypto.id'],
+])('%s on the global object belongs to one boot of one node', async (_, write, read) => {
+  const before = [Reflect.ownKeys(globalThis).length, fetch, Map, crypto];
+  const text = `export default ({ id }) => {
+    if (Date.now() % 1000 === 0) ${write};
+    const read = () => { try { return ${read}; } catch (error) { return error instanceof ReferenceError ? 0 : error.message; } };
+    setTimeout(() => console.log(id, typeof read() === 'string' && read()), 10);
+  };`;
+  expect(await linesOf(text, { ids, faults })).toEqual(['a a', 'b b', 'a false']);
+  expect([Reflect.ownKeys(globalThis).length, fetch, Map, crypto]).toEqual(before);
+});
+
+test('the global object of a boot otherwise behaves like the host’s', async () => {
+  const text = `export default () => {
+    const failure = (() => { try { return missing; } catch (error) { return error.name; } })();
+    delete globalThis.atob;
+    globalThis.self = globalThis;
+    console.log(failure, typeof self.atob, 'btoa' in self, global.Object === Object, Object.keys(self).includes('setTimeout'));
+    console.log(Object.getOwnPropertyDescriptor(self, 'URL').value === URL, self.crypto.randomUUID().length);
+  };`;
+  expect(await linesOf(text)).toEqual(['ReferenceError undefined true true true', 'true 36']);
+});
+
+const readsGlobal = () => [always('it is below 2', () => !(globalThis.testValue >= 2))];
+
+test.each([undefined, 0])('a check that reads a node’s global, at first %j, sees it with a warning', async (first) => {
+  if (first !== undefined) globalThis.testValue = first;
+  const { status, actorWarnings } = await play(fileOf('export default () => { globalThis.testValue = 2; }'), {
+    checks: readsGlobal,
+  });
+  expect([status, actorWarnings.map(({ code }) => code), globalThis.testValue]).toEqual([
+    'violated',
+    ['shared-state'],
+    first,
+  ]);
+});
+
+test('a check that reads a global in which several nodes count is an error', async () => {
+  const main = fileOf('export default () => { globalThis.testValue = (globalThis.testValue ?? 0) + 1; }');
+  await expect(play(main, { ids, checks: readsGlobal })).rejects.toThrow(ConfigError);
+});
+
+test('an undeclared variable of a file is detected', async () => {
+  const main = fileOf(
+    'module.exports = (node) => { testValue = (globalThis.testValue ?? 0) + 1; node.show(() => testValue); }',
+  );
+  await expect(play(main, { ids })).rejects.toThrow(LastingStateError);
+});
+
+test.each([
+  ['overwrite', (id) => (globalThis.testValue = { id })],
+  ['create on first use', (id) => (globalThis.testValue ??= { id })],
+])('a global that inline nodes %s is an error that names it', async (_, install) => {
+  const main = (node) => {
+    install(node.id);
+    setTimeout(() => node.show(() => ({ id: globalThis.testValue.id })), 10);
+  };
+  await expect(play(main, { ids })).rejects.toThrow(/globalThis\.testValue.*main: /);
+});
+
+test.each([
+  ['a polyfill', (node) => ((globalThis.testValue ??= (n) => n + 1), node.show(() => globalThis.testValue(1)))],
+  ['a log for the test', (node) => (globalThis.testValue ??= []).push(node.id)],
+  ['a global that Node loads on demand', (node) => node.show(() => typeof FormData + typeof PerformanceObserver)],
+])('%s is no error in inline nodes', async (_, main) => {
+  expect((await play(main, { ids, faults })).status).toBe('held');
+});
