@@ -160,7 +160,8 @@ export class NodeLoop implements EventLoop {
    */
   admits(action: string, data?: unknown): boolean {
     const { node } = this;
-    if (this.isShowing) this.fail(new SetUpError(`node.show of ${node.id}`, `a function that ${action}`, SHOW_REMEDY));
+    if (this.isShowing)
+      this.fail(new SetUpError(`node.show of ${node.id}`, "a function that uses the node's API", SHOW_REMEDY));
     else if (current === this) node.world.guards.asyncObserver?.acted?.(node, action, data);
     else if (current !== undefined) current.fail(sharedMemory(node, current.node));
     else if (!this.host.hasEnded && !node.world.queue.isClosed) throw outsideTurn(node);

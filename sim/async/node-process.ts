@@ -1,7 +1,8 @@
-/** The `process` of one incarnation: its listeners, its environment and its exit. The host's process sees none of them. */
+/** The `process` of one incarnation: its listeners, its environment, its output and its exit. The host's process sees none of them. */
 import { withRemedy } from '../base/guarded.ts';
 import { callerPackage } from '../base/source-line.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
+import { print } from '../world/host-console.ts';
 import { endProcess, exitError } from '../world/host-exit.ts';
 import { exit } from '../world/process.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
@@ -123,6 +124,23 @@ function emitting(real: NodeJS.Process, running: () => NodeLoop | undefined): Me
   };
 }
 
+/** The real stream would call back only after the run, if that is on a worker thread. A test's spy stays in place. */
+function redirectOutput(name: 'stdout' | 'stderr', running: () => NodeLoop | undefined): () => void {
+  const stream = process[name];
+  const write = stream.write as Method;
+  const value: Method = (...args) => {
+    const loop = running();
+    if (loop === undefined) return write.apply(stream, args);
+    const [chunk] = args;
+    const done = args.at(-1);
+    const text = typeof chunk === 'string' ? chunk : Buffer.from(chunk as Uint8Array).toString();
+    print(loop.host, name, [text.replace(/\n$/, '')]);
+    if (typeof done === 'function') process.nextTick(done);
+    return true;
+  };
+  return override(stream, 'mock' in write ? {} : { write: { value, writable: true } });
+}
+
 /** Makes `process` that of the incarnation whose turn it is, until the returned function is called. */
 export function separateProcess(host: SimulatedHost, running: () => NodeLoop | undefined): () => void {
   const restores = [...new Set([realProcess(), process])].map((real) => {
@@ -144,6 +162,7 @@ export function separateProcess(host: SimulatedHost, running: () => NodeLoop | u
     }
     return override(real, own);
   });
+  restores.push(redirectOutput('stdout', running), redirectOutput('stderr', running));
   return () => restores.forEach((restore) => restore());
 }
 

@@ -89,8 +89,10 @@ export class SharedObject {
     };
     const inherited = (key: Key): PropertyDescriptor | undefined => {
       const descriptor = deleted.has(key) ? undefined : this.descriptorOf(key);
-      // An accessor of the host would change the host's value.
-      return descriptor && { ...DATA, enumerable: descriptor.enumerable === true, value: this.get(key) };
+      if (descriptor?.get === undefined) return descriptor && { ...descriptor, configurable: true };
+      // The host's setter would change the host's value.
+      const set = (value: unknown): void => void Reflect.defineProperty(view, key, { ...DATA, value });
+      return { ...descriptor, configurable: true, get: () => this.get(key), set };
     };
     const view: object = new Proxy(own, {
       has: (_, key) => (isInherited(key) ? this.has(key) : key in own),

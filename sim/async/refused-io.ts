@@ -126,8 +126,12 @@ function otherOwners(): Owner[] {
     { root: nativeFunctions('spawn_sync'), path: [], replacements: { spawn: refusing(CHILD) } },
     { path: ['node:worker_threads'], replacements: threads },
     { path: [], replacements: { BroadcastChannel: refusing(THREAD) } },
-    { path: ['node:process'], replacements: named('process.', ['chdir', 'execve', 'loadEnvFile']) },
+    {
+      path: ['node:process'],
+      replacements: named('process.', ['chdir', 'execve', 'loadEnvFile', 'setUncaughtExceptionCaptureCallback']),
+    },
     { path: ['process'], replacements: { ...named('process.', ['chdir']), stdin: standardInput } },
+    { path: ['navigator', 'locks'], replacements: named('navigator.locks.', ['request', 'query']) },
     { path: ['node:v8'], replacements: named('v8.', ['writeHeapSnapshot']) },
     { path: ['Atomics'], replacements: named('Atomics.', ['waitAsync']) },
     { path: ['WebAssembly'], replacements: named('WebAssembly.', ['compileStreaming', 'instantiateStreaming']) },

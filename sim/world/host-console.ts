@@ -44,7 +44,7 @@ function formatted(values: readonly unknown[], snapshots: Snapshots): string {
 const isRedirected = ({ node, world }: SimulatedHost): boolean =>
   world.running && (node !== undefined || world.guards.hasCustomActors);
 
-function print({ node, world }: SimulatedHost, stream: PrintedLine['stream'], values: readonly unknown[]): void {
+export function print({ node, world }: SimulatedHost, stream: PrintedLine['stream'], values: readonly unknown[]): void {
   const subject = node ?? world.nodes[0];
   if (world.isScreening || world.guards.isObserving || subject === undefined) return;
   if (node?.eventLoop?.process.hasExited === true) return;

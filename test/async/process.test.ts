@@ -113,6 +113,15 @@ test('a check that reads a node’s variable of the environment sees it, with a 
   expect([status, actorWarnings.map(({ code }) => code)]).toEqual(['violated', ['shared-state']]);
 });
 
+test('writes to the standard streams are the output of the run, and call back', async () => {
+  const main = async () => {
+    await new Promise((resolve) => process.stdout.write('first\n', resolve));
+    process.stderr.write(Buffer.from('second'));
+  };
+  const { lines } = (await play(main)).output;
+  expect(lines.map(({ stream, text }) => `${stream} ${text}`)).toEqual(['stdout first', 'stderr second']);
+});
+
 test('a store passes neither between requests, nodes and boots, nor to or from the caller', async () => {
   const storage = new AsyncLocalStorage();
   const seen = new Set();
