@@ -1,5 +1,5 @@
 /**
- * Assertions for a program's own code. They never throw, and do nothing outside a simulation.
+ * Assertions for the code of a program, an async node or an actor. They never throw, and do nothing outside a simulation.
  *
  * @module orrery/assert
  */

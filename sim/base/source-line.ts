@@ -66,9 +66,17 @@ export const sourceLines = (site: Error | undefined, own: Error | undefined = si
 
 export const sourceLine = (site: Error | undefined): string | undefined => sourceLines(site)[0];
 
+const packageOf = (file: string): string | undefined => /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1];
+
+/** Returns the place of the frame after the first `depth` ones. In a package, it starts with the package's name. */
+export function callerPlace(site: Error, depth: number): string | undefined {
+  const frame = framesOf(site)[depth];
+  return frame && [packageOf(frame.file) ?? [], placeOf(frame)].flat().join('/');
+}
+
 /** Returns the name of the package whose code has called the engine where it created `site`, if it is a package's. */
 export const callerPackage = (site: Error): string | undefined =>
-  /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(foreignFrames(site, site, OWN_FOLDERS)[0]?.file ?? '')?.[1];
+  packageOf(foreignFrames(site, site, OWN_FOLDERS)[0]?.file ?? '');
 
 /** Returns the path or URL of the file that has called the engine where it created `site`. */
 export const callerFile = (site: Error): string | undefined => foreignFrames(site, site, OWN_FOLDERS)[0]?.location;

@@ -3,6 +3,7 @@ import { Behaviour, hasChange, legacyFlagsOf } from '../base/behaviour.ts';
 import { ConfigError } from '../base/errors.ts';
 import { conditionsOf } from '../base/run-seed.ts';
 import type { Check } from '../check/core/check.ts';
+import { provideAssertions } from '../check/core/host-assertions.ts';
 import type { Limits } from '../kernel/limits.ts';
 import { seedFor, type Streams } from '../random/seed-key.ts';
 import type { Trace } from '../trace/trace.ts';
@@ -43,6 +44,7 @@ export function worldOf(options: Options, trace: Trace | undefined, { maxPending
   });
   world.conditions = conditions;
   world.guards.simulateHost();
+  provideAssertions(world);
   return world;
 }
 

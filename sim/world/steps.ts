@@ -20,7 +20,7 @@ import type { World } from './world.ts';
  * - `boots`: the node starts, named after its role
  * - `becomes`: a new phase
  * - `marks`: a call of `ctx.mark`, as `name=state`
- * - `reaches`: a `sometimes` check, or an assertion in a program, is met for the first time
+ * - `reaches`: a `sometimes` check, or an assertion, is met for the first time
  */
 export type StepVerb =
   | 'receives'

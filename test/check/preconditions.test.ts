@@ -1,7 +1,6 @@
 /** Tests how the reports of actors, such as gaps and start-up failures, and pending work change the verdicts of a run. */
 import { expect, test } from '@jest/globals';
 import { skippedBySeed } from '../../sim/check/core/applicability.ts';
-import { ASSERTIONS, assertionsIn } from '../../sim/check/core/assertions.ts';
 import { CheckRunner } from '../../sim/check/core/check-runner.ts';
 import { DEFAULT_CHECKS, defaultVerdicts } from '../../sim/check/core/default-checks.ts';
 import { SIMULATION_GAP, undecidedAfterGaps } from '../../sim/check/core/gaps.ts';
@@ -68,12 +67,6 @@ test('a default check is violated if any actor says so, unless the scenario repl
   const world = worldOf(...[held, violated(), held].map((one) => ({ [DEFAULT_CHECKS]: { finish: () => [one] } })));
   expect([...defaultVerdicts(world, {}, [{ name: 'other' }])]).toEqual([violated()]);
   expect([...defaultVerdicts(world, {}, [{ name: 'mine' }])]).toEqual([]);
-});
-
-test('the assertions that programs share are reported once', () => {
-  const results = { verdicts: [violated()], unmet: [] };
-  const program = { [ASSERTIONS]: { results: () => results } };
-  expect(assertionsIn(worldOf({}, program, program))).toEqual(results);
 });
 
 test.each([

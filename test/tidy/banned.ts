@@ -7,8 +7,12 @@ import { type AstNode, isFunction, isNode, nameOf, walk } from './syntax.ts';
 
 const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'project', 'design', 'scenarios', 'testing'];
 
-/** They replace the host's functions, and never use their results. */
-const HOST_WATCHERS = ['sim/world/host-calls.ts', 'sim/world/host-forwarders.ts'];
+/** They replace the host's globals, and never use their results. */
+const HOST_WATCHERS: readonly string[] = [
+  'sim/world/host-calls.ts',
+  'sim/world/host-forwarders.ts',
+  'sim/check/core/host-assertions.ts',
+];
 
 /** The runtime of async nodes, and the scenarios that use it. Their promises and timers are simulated. */
 const ASYNC = /^(sim\/async\/|scenarios\/async[/-])/;

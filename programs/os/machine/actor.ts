@@ -10,8 +10,6 @@ import {
   SET_UP_PROBLEMS,
   type ReportsSetUp,
 } from '../../../sim/internal.ts';
-import { ASSERTIONS, type ReportsAssertions } from '../../../sim/check/core/assertions.ts';
-import { assertionLogOf } from '../base/assertion-log.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';
 import { Incarnation, WAKE, type ProgramWorld } from './incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './state.ts';
@@ -31,7 +29,7 @@ const fresh = (): ProgramState => ({
 export function programActor(
   cluster: ProgramWorld,
   machine: string,
-): Actor<ProgramState, ProgramProtocol> & ReportsStartUp & ReportsGaps & ReportsSetUp & ReportsAssertions {
+): Actor<ProgramState, ProgramProtocol> & ReportsStartUp & ReportsGaps & ReportsSetUp {
   const hosted = (ctx: Ctx): Incarnation => cluster.running.get(ctx.self.id) as Incarnation;
   const take = (state: ProgramState, segment: Segment, ctx: Ctx): void => {
     const life = hosted(ctx);
@@ -68,7 +66,6 @@ export function programActor(
   });
   return {
     ...actor,
-    [ASSERTIONS]: assertionLogOf(cluster.world),
     [START_UP_FAILURE]: (node, now) => cluster.running.get(node)?.startUps.failure(now),
     [SIMULATION_GAP]: () => cluster.running.get(machine)?.gap,
     [SET_UP_PROBLEMS]: () => cluster.running.get(machine)?.setUpProblems,
