@@ -36,6 +36,8 @@ export function followed(scenario: Scenario, follower: Follower): Scenario {
     ...withOwnBaseline(scenario),
     build(context) {
       const built = scenario.build(context);
+      // A check has asked for this run, to see whether an operation ends later.
+      if ((context.world as World).exploration.isRunning !== undefined) return built;
       const own = (world = context.world as World);
       const start = own.start.bind(own);
       const dispatch = own.dispatch.bind(own);

@@ -4,24 +4,29 @@ import { SleepOp } from '../world/call.ts';
 import { CallError } from '../world/call-error.ts';
 import { OperationWithheld } from '../world/operation-limits.ts';
 import { removedOperation } from './errors.ts';
+import { hangsOf, type Hangs } from './hangs.ts';
 import type { NodeLoop } from './node-loop.ts';
 import { copyMessage } from './payloads.ts';
 import { NEVER_SETTLES } from './storage.ts';
 
 export class Operations {
   private readonly loop: NodeLoop;
+  private readonly hangs: Hangs;
   /** Checks expect the operations of one client to be sequential, so concurrent ones get further sessions. */
   private readonly busySessions = new Set<number>();
 
   constructor(loop: NodeLoop) {
     this.loop = loop;
+    this.hangs = hangsOf(loop.node.world);
   }
 
   async run<T>(invocation: Invocation, work: () => T | PromiseLike<T>): Promise<T> {
-    const { loop, busySessions } = this;
+    const { loop, hangs, busySessions } = this;
     const { node } = loop;
     if (typeof invocation?.f !== 'string' || typeof work !== 'function')
       loop.reject("node.operation expects an invocation and a function, as in ({ f: 'read', key: 'x' }, () => …)");
+    const { longPoll = false } = invocation;
+    if (typeof longPoll !== 'boolean') loop.reject('node.operation expects longPoll to be true or false');
     if (!loop.admits('invokes', invocation)) return NEVER_SETTLES();
     const plan = invocation.essential || invocation.background ? undefined : node.world.withholding?.followedBy(node);
     if (plan !== undefined) {
@@ -47,7 +52,7 @@ export class Operations {
     }
     busySessions.add(session);
     try {
-      const output = await work();
+      const output = await (longPoll ? work() : hangs.begin(node, id, work));
       if (loop.admits('completes', output)) node.world.complete(node, id, 'ok', copyMessage(loop, output), undefined);
       return output;
     } catch (error) {
@@ -57,6 +62,7 @@ export class Operations {
       throw error;
     } finally {
       busySessions.delete(session);
+      hangs.end(id);
     }
   }
 }

@@ -65,6 +65,7 @@ const WORK_CODES = [
   'half-done-work',
   'hidden-duplicates',
   'wrong-result',
+  'hanging-operation',
 ];
 
 /** Returns whether a warning is about harm that no fault excuses. The commands that inject their own faults report these. */

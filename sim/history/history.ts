@@ -47,6 +47,12 @@ export interface Invocation {
    * @defaultValue `false`
    */
   afterLoad?: boolean;
+  /**
+   * Marks an operation of an async node that may wait for ever, such as a long poll or a subscription. It is never reported
+   * as hanging.
+   * @defaultValue `false`
+   */
+  longPoll?: boolean;
 }
 
 /** A history that may be dropped is kept whole up to this length. */

@@ -3,6 +3,7 @@ import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isAssertionName } from '../check/core/assertions.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
+import { NO_OPERATION_HANGS } from '../check/core/default-checks.ts';
 import { titleAndId } from '../check/core/built-in-ids.ts';
 import { GOODPUT_RECOVERS } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
@@ -66,10 +67,10 @@ export function compareExpectation(
 }
 
 function rejectUnknown(names: readonly string[], known: readonly Named[]): void {
-  // The default recovery check exists only in runs whose faults heal, so naming it is never a mistake.
-  const recovery = [GOODPUT_RECOVERS, titleAndId(GOODPUT_RECOVERS).id];
+  // These default checks exist only in runs whose faults heal, so naming one is never a mistake.
+  const defaults = [GOODPUT_RECOVERS, titleAndId(GOODPUT_RECOVERS).id, NO_OPERATION_HANGS];
   const unknown = names.find(
-    (name) => !recovery.includes(name) && !isAssertionName(name) && matching(known, name).length === 0,
+    (name) => !defaults.includes(name) && !isAssertionName(name) && matching(known, name).length === 0,
   );
   if (unknown === undefined) return;
   const titles = known.map(({ check }) => check);

@@ -34,7 +34,7 @@ export class RequiredRecovery {
     const { recovery } = scenario;
     if (recovery === false || healed === undefined || healed === 0) return;
     // The progress check of programs takes its place, because it allows for TCP's backoff and supervisors' delays.
-    if (USES_DEFAULT_CHECKS in scenario && defaultChecksIn(world).length > 0) return;
+    if (USES_DEFAULT_CHECKS in scenario && defaultChecksIn(world).some((one) => !one.keepsRecoveryCheck)) return;
     const recoveryId = titleAndId(GOODPUT_RECOVERS).id;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
     if (missing > 0)

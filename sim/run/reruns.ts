@@ -2,6 +2,7 @@
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
 import type { FaultlessRun } from '../check/core/check.ts';
+import type { Extend } from '../check/core/default-checks.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 import type { RunResult } from './result.ts';
@@ -40,17 +41,38 @@ function faultless(scenario: Scenario, given: RunOptions, run: Run): FaultlessRu
     (world as World).mask = undefined;
     return built;
   };
-  const unevaluated: Scenario = {
-    ...scenario,
-    build,
-    checks: () => [],
-    audits: () => [],
-    expect: () => holds(),
-    recovery: false,
-  };
   const plain: RunOptions = { ...options, record: false, traffic: false, history: 'keep', faults: [], baseline: true };
-  const result = unlessAborted(unevaluated, plain, run);
+  const result = unlessAborted(unevaluated({ ...scenario, build }), { ...plain, reruns: false }, run);
   return result && { ...result, world };
+}
+
+const unevaluated = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  checks: () => [],
+  audits: () => [],
+  expect: () => holds(),
+  recovery: false,
+});
+
+/** Returns undefined if the run cannot be repeated. A director serves only one run. */
+export function extender(
+  { scenario, faults: planned, end }: Pick<FinishedRun, 'scenario' | 'faults' | 'end'>,
+  options: RunOptions,
+  run: Run,
+): Extend | undefined {
+  if (options.reruns === false || options.director !== undefined) return undefined;
+  return (prepare) => {
+    let last: World | undefined;
+    const prepared = withWorld(unevaluated(scenario), (world) => {
+      world.isScreening = true;
+      // With an observer, a run of async nodes is not repeated to find lasting state.
+      world.guards.asyncObserver = {};
+      prepare((last = world));
+    });
+    const faults = planned.filter(({ at }) => at < end);
+    unlessAborted(prepared, { ...options, faults, record: false, traffic: false, reruns: false }, run);
+    return last as World;
+  };
 }
 
 export function verdictsWith(

@@ -105,7 +105,7 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
   faults?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Fault[];
   /**
    * Returns the checks to evaluate.
-   * @defaultValue Only the default checks of programs.
+   * @defaultValue Only assertions and the default checks of programs and async nodes.
    */
   checks?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Check[];
   /**

@@ -11,7 +11,7 @@ import {
 } from '../check/core/applicability.ts';
 import type { CheckRunner } from '../check/core/check-runner.ts';
 import type { Check, FaultlessRun } from '../check/core/check.ts';
-import { defaultVerdicts } from '../check/core/default-checks.ts';
+import { defaultVerdicts, type Extend } from '../check/core/default-checks.ts';
 import { undecidedAfterGaps, undecidedIfCallbackDropped } from '../check/core/gaps.ts';
 import { undecidedIfFaultsMissed, withDefaultFields } from '../check/core/not-evaluated.ts';
 import { setUpVerdicts, undecidedIfUnreachable } from '../check/core/set-up-problems.ts';
@@ -44,6 +44,7 @@ interface RunFacts {
   readonly review: (verdicts: readonly Verdict[]) => readonly Verdict[];
   /** Undefined if the run may not be repeated. */
   readonly rerun: Rerun | undefined;
+  readonly extend?: Extend | undefined;
 }
 
 interface VerdictRule {
@@ -82,13 +83,13 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
   },
   {
     name: 'assertions and default checks',
-    reason: 'Programs supply checks that the scenario does not list.',
+    reason: 'Assertions, programs and async nodes supply checks that the scenario does not list.',
     place: 'Before the rules about the whole run, which apply to these verdicts too.',
     may: { add: ['held', 'violated', 'undecided'] },
-    apply: (verdicts, { assertions, world, board, declared, withoutFaults }) => [
+    apply: (verdicts, { assertions, world, board, declared, withoutFaults, extend }) => [
       ...verdicts,
       ...assertions,
-      ...defaultVerdicts(world, board.view, declared, withoutFaults),
+      ...defaultVerdicts(world, board.view, declared, withoutFaults, extend),
     ],
   },
   {

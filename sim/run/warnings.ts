@@ -3,6 +3,7 @@ import { durationText, type Micros } from '../base/time.ts';
 import { diagnosticsOf, warning, type Warning } from '../base/warning.ts';
 import { applicableChecks, skippedBySeed } from '../check/core/applicability.ts';
 import type { Check } from '../check/core/check.ts';
+import { defaultChecksIn } from '../check/core/default-checks.ts';
 import { setUpWarnings } from '../check/core/set-up-problems.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
@@ -73,7 +74,7 @@ export function warningsOf(world: World, { recovery, declared, verdicts, planned
       warnings.push(warning('fault-without-effect', id, `${id} begins after the end of the run`));
   if (world.network.variedTiming !== undefined) warnings.push(VARIED_TIMING);
   warnings.push(...skippedBySeed(applicableChecks(declared, planned.length > 0), verdicts, world.conditions));
-  return [...warnings, ...setUpWarnings(world)];
+  return [...warnings, ...setUpWarnings(world), ...defaultChecksIn(world).flatMap((one) => one.workWarnings ?? [])];
 }
 
 /** The result must be complete, because finding a source line may call a handler. */

@@ -158,7 +158,7 @@ function badVersionResponse(call: CallOp): Response {
 
 /** The operation of `ctx.sleep(d)`: waits for `d` on the node's clock. */
 export class SleepOp extends Op<void> {
-  private readonly delay: Micros;
+  readonly delay: Micros;
   private host: Node | undefined = undefined;
 
   constructor(delay: Micros) {

@@ -7,7 +7,7 @@ import type { CallReference, Verdict } from './verdict.ts';
 /** Whether a known finding accepts a problem. */
 export type Novelty = 'new' | 'depends on faults' | 'known';
 
-/** The key under which the actors of programs supply their default checks. */
+/** The key under which the actors of programs and async nodes supply their default checks. */
 export const DEFAULT_CHECKS: unique symbol = Symbol.for('orrery.defaultChecks');
 
 /** A problem of an HTTP route that does not fail the run. */
@@ -21,10 +21,25 @@ export interface RouteWarning {
   readonly isProvoked?: true;
 }
 
-interface DefaultChecks {
+/** The title of the default check of async nodes. */
+export const NO_OPERATION_HANGS = 'no operation waits forever';
+
+/** Repeats the run without checks, and returns its world. `prepare` can make it continue after its end. */
+export type Extend = (prepare: (world: World) => void) => World;
+
+export interface DefaultChecks {
   /** Called when the run ends. A violation that must not fail the run is added to `warnings` instead. */
-  finish(view: RunView, hasOwnChecks: boolean, faultless: () => FaultlessRun | undefined): readonly Verdict[];
+  finish(
+    view: RunView,
+    hasOwnChecks: boolean,
+    faultless: () => FaultlessRun | undefined,
+    extend: Extend | undefined,
+  ): readonly Verdict[];
+  /** Set if they do not check progress, so that the default recovery check is still needed. */
+  readonly keepsRecoveryCheck?: boolean;
   readonly warnings: readonly Warning[];
+  /** The warnings whose messages differ between runs. A search counts them, and prints one example. */
+  readonly workWarnings?: readonly Warning[];
   readonly routeWarnings: readonly RouteWarning[];
   /** A search with known findings sets `noveltyOf`. A check then prefers a new problem as its witness. */
   readonly search: { noveltyOf?: (check: string, ways: readonly string[], hasFaults: boolean) => Novelty };
@@ -35,8 +50,9 @@ export interface HasDefaultChecks {
   readonly [DEFAULT_CHECKS]: DefaultChecks;
 }
 
-export const defaultChecksIn = ({ nodes }: World): readonly DefaultChecks[] =>
-  nodes.flatMap(({ actor }) => (actor.spec as Partial<HasDefaultChecks>)[DEFAULT_CHECKS] ?? []);
+export const defaultChecksIn = ({ nodes }: World): readonly DefaultChecks[] => [
+  ...new Set(nodes.flatMap(({ actor }) => (actor.spec as Partial<HasDefaultChecks>)[DEFAULT_CHECKS] ?? [])),
+];
 
 export const routeWarningsIn = (world: World): readonly RouteWarning[] =>
   defaultChecksIn(world).flatMap(({ routeWarnings }) => routeWarnings);
@@ -47,9 +63,10 @@ export function defaultVerdicts(
   view: RunView,
   own: readonly Check[],
   faultless: () => FaultlessRun | undefined,
+  extend: Extend | undefined,
 ): Iterable<Verdict> {
   const verdicts = new Map<string, Verdict>();
-  for (const verdict of defaultChecksIn(world).flatMap((one) => one.finish(view, own.length > 0, faultless)))
+  for (const verdict of defaultChecksIn(world).flatMap((one) => one.finish(view, own.length > 0, faultless, extend)))
     if (verdicts.get(verdict.check)?.status !== 'violated') verdicts.set(verdict.check, verdict);
   for (const { name } of own) verdicts.delete(name);
   return verdicts.values();
