@@ -47,6 +47,7 @@ export function warnOnPass(result: RunResult): void {
   const isDue = (runs: number): boolean => passes.count >= runs || !inProperties.has(scenario);
   const warnings: readonly Warning[] = [
     ...actorWarnings,
+    ...diagnostics.filter(({ code }) => code === 'hanging-operation'),
     // The other runs of a property evaluate what its storms skip.
     ...diagnostics.filter(({ code }) => code === SKIPPED_CHECK && !inProperties.has(scenario)),
     ...(verdicts.length + notApplicable.length === 0 ? [NO_CHECKS] : []),

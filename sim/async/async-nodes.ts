@@ -9,6 +9,7 @@ import type { Actor, NodeRef } from '../world/actor.ts';
 import { ASYNC_NODE, type AsyncTraits } from '../world/event-loop.ts';
 import type { NodeOptions } from '../world/node.ts';
 import type { World } from '../world/world.ts';
+import { defaultChecksOf, type AsyncDefaultChecks } from './hangs.ts';
 import { Incarnation, isGenerator } from './incarnation.ts';
 import type { AnyProtocol, AsyncNode, Untyped } from './node-api.ts';
 import { mainOfFile } from './node-file.ts';
@@ -46,6 +47,11 @@ export interface AsyncNodeOptions<S = Untyped> extends Pick<
    */
   readonly onExit?: 'fail' | 'stop' | 'restart';
   /**
+   * `true` makes an operation that never ends fail the run, and `false` ignores it. An object also sets how long to wait.
+   * @defaultValue A check if the scenario has none, otherwise a warning.
+   */
+  readonly defaultChecks?: boolean | AsyncDefaultChecks;
+  /**
    * Returns the node's current phase, such as `leader`. Reports show it, and a search aims faults at its changes.
    * @defaultValue The role.
    */
@@ -63,6 +69,7 @@ const OPTIONS: OptionFields<AsyncNodeOptions> = {
   bootTime: true,
   storageErrors: true,
   onExit: true,
+  defaultChecks: true,
   phase: true,
 };
 
@@ -140,7 +147,13 @@ export function asyncNodes<S = Untyped, P = AnyProtocol>(
   const actor = actorOf(world as World, role, names, mainOf(world as World, main));
   return names.map((name) => {
     const given = typeof options === 'function' ? options(name) : options;
-    const { storageErrors = false, onExit = 'fail', phase, ...rest } = checkOptions(given, OPTIONS, 'asyncNodes');
+    const {
+      storageErrors = false,
+      onExit = 'fail',
+      phase,
+      defaultChecks,
+      ...rest
+    } = checkOptions(given, OPTIONS, 'asyncNodes');
     if (typeof storageErrors !== 'boolean')
       throw new ConfigError('asyncNodes.storageErrors', storageErrors, 'true or false');
     oneOf(onExit, ['fail', 'stop', 'restart'], 'asyncNodes.onExit');
@@ -149,6 +162,7 @@ export function asyncNodes<S = Untyped, P = AnyProtocol>(
     const traits: AsyncTraits = { isInline: typeof main === 'function', storageErrors, mayExit: onExit !== 'fail' };
     const restarts = onExit === 'restart' && { supervisor: { first: 0 } };
     const own = { ...actor, ...(phase && { phase }), [ASYNC_NODE]: traits };
+    Object.assign(own, defaultChecksOf(world as World, name, defaultChecks));
     return world.node(name, { ...rest, ...restarts, actor: own as unknown as Actor<Partial<S>, P> });
   });
 }

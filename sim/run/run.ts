@@ -41,7 +41,7 @@ import { lessonOf } from './scenario-labels.ts';
 import { holds, type Scenario } from './scenario.ts';
 import { sessionsIn } from './session-summary.ts';
 import { runExperiment } from './experiment-run.ts';
-import { baselineRun, reviewed, verdictsWith } from './reruns.ts';
+import { baselineRun, extender, reviewed, verdictsWith } from './reruns.ts';
 import { digestOf, finalFieldsOf } from './digest-of.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
@@ -328,6 +328,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     assertions: asserted.verdicts,
     withoutFaults,
     review: (given) => reviewed(given, finished, options, runAsGiven),
+    extend: extender(finished, options, runAsGiven),
     rerun: world.isScreening || options.reruns === false ? undefined : rerun,
   });
   const notApplicable = [...skippedChecks(declared, applicable), ...asserted.unmet];
