@@ -1,4 +1,5 @@
 /** Records the operations of one incarnation in the history. */
+import type { OptionFields } from '../base/options.ts';
 import type { Invocation } from '../history/history.ts';
 import { SleepOp } from '../world/call.ts';
 import { CallError } from '../world/call-error.ts';
@@ -6,8 +7,34 @@ import { OperationWithheld } from '../world/operation-limits.ts';
 import { removedOperation } from './errors.ts';
 import { hangsOf, type Hangs } from './hangs.ts';
 import type { NodeLoop } from './node-loop.ts';
-import { copyMessage } from './payloads.ts';
+import { copyMessage, isPromise } from './payloads.ts';
 import { NEVER_SETTLES } from './storage.ts';
+
+const FIELDS: OptionFields<Invocation> = {
+  f: 'the name of the operation',
+  key: true,
+  input: true,
+  endpoint: true,
+  shards: true,
+  intended: true,
+  background: true,
+  essential: true,
+  afterLoad: true,
+  longPoll: true,
+};
+
+/** A check would see an operation without its argument, and report a violation or miss one. */
+function checkInvocation(loop: NodeLoop, invocation: Invocation): void {
+  const { input, longPoll = false } = invocation;
+  if (typeof longPoll !== 'boolean') loop.reject('node.operation expects longPoll to be true or false');
+  if (isPromise(input))
+    loop.reject('the input of node.operation is a promise, whose value would be lost: await it first');
+  for (const field in invocation) {
+    if (Object.hasOwn(FIELDS, field)) continue;
+    const text = `node.operation ignores the field ${field}: pass the arguments as key and input`;
+    loop.warn(`operation ${field}`, text, loop.site());
+  }
+}
 
 export class Operations {
   private readonly loop: NodeLoop;
@@ -25,8 +52,7 @@ export class Operations {
     const { node } = loop;
     if (typeof invocation?.f !== 'string' || typeof work !== 'function')
       loop.reject("node.operation expects an invocation and a function, as in ({ f: 'read', key: 'x' }, () => …)");
-    const { longPoll = false } = invocation;
-    if (typeof longPoll !== 'boolean') loop.reject('node.operation expects longPoll to be true or false');
+    checkInvocation(loop, invocation);
     if (!loop.admits('invokes', invocation)) return NEVER_SETTLES();
     const plan = invocation.essential || invocation.background ? undefined : node.world.withholding?.followedBy(node);
     if (plan !== undefined) {
@@ -52,7 +78,7 @@ export class Operations {
     }
     busySessions.add(session);
     try {
-      const output = await (longPoll ? work() : hangs.begin(node, id, work));
+      const output = await (invocation.longPoll ? work() : hangs.begin(node, id, work));
       if (loop.admits('completes', output)) node.world.complete(node, id, 'ok', copyMessage(loop, output), undefined);
       return output;
     } catch (error) {

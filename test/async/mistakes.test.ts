@@ -50,6 +50,7 @@ test.each([
     ({ storage }) => storage.put('k', [ignore]).then(async () => (await storage.get('k'))[0]()),
     /is a function/,
   ],
+  ['a promise as an input', (node) => node.operation({ f: 'write', input: sleep(1) }, ignore), /input .* promise/],
   ['options as the timeout', (node) => node.call('a', 'x', 1, { timeout: 5 }), /timeout of node\.call/],
   ['NaN as the timeout', (node) => node.call('a', 'x', 1, NaN), /timeout of node\.call/],
   ['a number as the key', ({ storage }) => storage.get(1), /key of storage\.get/],
@@ -78,6 +79,7 @@ test.each([
         ignore(node.id);
       }),
   ],
+  ['an unknown field of an invocation', (node) => node.operation({ f: 'write', value: 1 }, ignore)],
   ['a returned error', (node) => (node.listen(() => reject('busy')), node.call('a', 'x'))],
   [
     'a listener for data',

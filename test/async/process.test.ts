@@ -1,6 +1,7 @@
 /** Each boot has its own process: its exit, its listeners, its environment and its async context. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { expect, test } from '@jest/globals';
+import { unreachable } from '../../programs/assert/index.ts';
 import { always, crash, defineActor, defineScenario, holds, inOwnTurn, run, SimulationError } from '../../sim/index.ts';
 import { notesOf, now, play, scenarioOf, sleep } from './play.ts';
 
@@ -55,6 +56,7 @@ test.each([
     } finally {
       void storage.put('late', true);
       send('b', 'message');
+      unreachable('after the exit');
     }
   };
   expect(await notesOf(main, { ids: ['a', 'b'], options: { onExit } })).toEqual(expected);

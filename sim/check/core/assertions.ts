@@ -121,13 +121,9 @@ function mistakeIn(condition: unknown, message: unknown, hasRoom: boolean): stri
   return hasRoom ? undefined : `exceeds ${MAX_ASSERTIONS} different messages. Use a constant message, without values`;
 }
 
-interface Util {
-  inspect(value: unknown, options: object): string;
-}
-
 /** Returns one line, without the stack traces of errors. A browser has no `inspect`. */
 function formatValue(value: unknown): string {
-  const util = nodeModule('node:util') as Util | undefined;
+  const util = nodeModule('node:util');
   const text = (util?.inspect(value, { customInspect: false, depth: 4 }) ?? canonicalJson(value))
     .replaceAll(/\n +at .*?(?=(,| \{)?$)/gm, '')
     .replaceAll(/\n */g, ' ');

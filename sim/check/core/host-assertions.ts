@@ -28,7 +28,7 @@ const now = (effect: () => void): void => effect();
 function assert(world: World, ...assertion: Assertion): void {
   const { host, isObserving } = world.guards;
   // Only some runs take snapshots, so a `toJSON` must not affect the verdicts.
-  if (isObserving) return;
+  if (isObserving || host?.node?.eventLoop?.process.hasExited === true) return;
   const locate = (): { place: string | undefined } => ({ place: callerPlace(new Error('an assertion'), OWN_FRAMES) });
   assertionLogOf(world).record({ node: host?.node?.id, locate, out: now }, assertion);
 }
