@@ -5,19 +5,7 @@ import { expect, test } from '@jest/globals';
 import { exportedNames, missing, releasedEntries } from './surface.ts';
 
 /** The new names, by subpath. */
-const UNRELEASED = {
-  orrery: [
-    'AsyncHandlers',
-    'AsyncNode',
-    'AsyncNodeOptions',
-    'Connection',
-    'KeyRange',
-    'NodeFile',
-    'NodeStorage',
-    'asyncNodes',
-    'inOwnTurn',
-  ],
-};
+const UNRELEASED = {};
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
 const sources = new Map([

@@ -28,6 +28,14 @@ const REPROS = [
   '0.7.0/stored/design/notes-legacy.repro.json',
   '0.7.0/stored/design/orders-1_13.repro.json',
   '0.7.0/stored/design/products-products.repro.json',
+  '0.8.0/stored/actors/roll-call-1-partitions_0.repro.json',
+  '0.8.0/stored/actors/seats-1_3.repro.json',
+  '0.8.0/stored/async/stamps-1_6.repro.json',
+  '0.8.0/stored/design/carts-1_0.repro.json',
+  '0.8.0/stored/design/ledger-1_3.repro.json',
+  '0.8.0/stored/design/silent-silent.repro.json',
+  '0.8.0/stored/design/sudden-legacy.repro.json',
+  '0.8.0/stored/design/views-views.repro.json',
 ];
 const SEARCHES = [
   '0.4.0/stored/canary.search.json',
@@ -37,6 +45,9 @@ const SEARCHES = [
   '0.6.0/stored/jars/jars-1.search.json',
   '0.7.0/stored/actors/tickets-1.search.json',
   '0.7.0/stored/design/orders-1.search.json',
+  '0.8.0/stored/actors/roll-call-1-partitions.search.json',
+  '0.8.0/stored/async/feed-1.search.json',
+  '0.8.0/stored/async/stamps-1.search.json',
 ];
 
 test.each(REPROS)('%s replays with its digest @slow', async (name) => {
@@ -163,5 +174,40 @@ describe('the files of 0.7.0 @slow', () => {
 
   test('a warning is accepted by its cause', () => {
     expect(orrery('run design/drafts.yaml --strict').runs[0].report.status).toBe('passed');
+  });
+});
+
+describe('the files of 0.8.0 @slow', () => {
+  const orrery = (command) => inCopyOf('0.8.0/stored', command);
+  const search = (args) => orrery(`search ${args} --seed 1 --jobs 1 --pages quick`);
+
+  test('the repro of an unhandled rejection keeps its verdict', () => {
+    const [{ result }] = orrery('replay async/feed-1_3.repro.json').runs;
+    const violated = result.verdicts.filter(({ status }) => status === 'violated');
+    expect(violated.map(({ check }) => check)).toEqual(read('0.8.0/stored/async/feed-1_3.repro.json').violated);
+  });
+
+  test.each([
+    'async/feed.orrery.mjs --from async/feed-1_3.repro.json --schedules 6',
+    'actors/roll-call.orrery.mjs --from actors/roll-call-1-partitions_0.repro.json --schedules 6',
+    'design/ledger.yaml --from design/ledger-1_3.repro.json --schedules 1',
+  ])('search %s has only its known findings', (args) => {
+    const { known, findings } = search(args);
+    expect(known.entries.some(({ count }) => count > 0)).toBe(true);
+    expect(findings).toEqual([]);
+  });
+
+  test.each([
+    ['async/stamps.orrery.mjs', 'failed'],
+    ['async/stamps.orrery.mjs -p fixed=true', 'passed'],
+  ])('a search of %s from its repro has %s', (scenario, status) => {
+    const { report } = search(`${scenario} --from async/stamps-1_6.repro.json --no-known --no-shrink --schedules 10`);
+    expect(report.status).toBe(status);
+  });
+
+  test('a dropped callback leaves a run undecided unless it is accepted', () => {
+    expect(orrery('run actors/seats.orrery.mjs --strict').runs[0].report.status).toBe('passed');
+    // The known findings are outside this folder.
+    expect(inCopyOf('0.8.0/stored/actors', 'run seats.orrery.mjs').runs[0].report.status).toBe('undecided');
   });
 });

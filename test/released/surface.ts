@@ -11,7 +11,7 @@ export function released<T>(file: string, release = '0.2.0'): T {
 }
 
 /** The folder of each release lists only what it added. */
-export const RELEASES = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'];
+export const RELEASES = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'];
 
 /** Returns the entries of a list in all releases, from the first one that has the list. */
 export const releasedEntries = <T>(file: string, since = '0.2.0'): [string, T][] =>
