@@ -68,6 +68,9 @@ async function execute(typed: readonly string[], terminal: Terminal): Promise<Ex
   try {
     const call = await callOf(argv, known, terminal);
     documents = requestedBy(call);
+    // yargs prints the help and the version with `console.log`.
+    const isInformation = argv.some((word) => ['--help', '-h', '--version'].includes(word));
+    terminal.reserve?.(!isInformation && documents?.usesStdout === true);
     return await dispatch({ ...call, terminal: documents?.terminal ?? terminal });
   } catch (error) {
     await (documents ?? requestedBy({ argv, terminal }))?.writeError(error);

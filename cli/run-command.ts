@@ -6,6 +6,7 @@ import { ExitCode } from './host/exit-codes.ts';
 import { restartForCompose, restartWhenNeeded } from './host/node-flags.ts';
 import { keepThread, startDesignThread } from './host/run-thread.ts';
 import { staleBuildWarning } from './host/stale-build.ts';
+import { ownTerminal } from './host/terminal.ts';
 
 export async function runCommand(argv: readonly string[]): Promise<never> {
   const workload = workloadOf(argv);
@@ -16,7 +17,7 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
   const warning = argv[0] === '--get-yargs-completions' ? undefined : staleBuildWarning();
   if (warning !== undefined) process.stderr.write(`${warning}\n`);
   const { main } = await import('./main.ts');
-  const code = await main(argv);
+  const code = await main(argv, ownTerminal(argv));
   runningLoader()?.save(code === ExitCode.usage ? 0 : 1);
   return endProcess(code);
 }

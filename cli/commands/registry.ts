@@ -49,6 +49,8 @@ interface Form {
    * argument is declared with `demandOption`, which affects only the type of a positional.
    */
   readonly inferred?: string;
+  /** Set if the output is a file's content, whatever the options. */
+  readonly printsData?: true;
   /** Completion candidates for the positional arguments: the bundled scenarios, or a fixed list. */
   readonly takes?: 'scenarios' | readonly string[];
   /** Completion candidates for options that have no yargs `choices`. */
@@ -193,6 +195,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     command(
       {
         usage: 'import <files..>',
+        printsData: true,
         describe: 'Convert Compose files or Kubernetes manifests to a YAML design',
       },
       importOptions,
@@ -205,6 +208,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     command(
       {
         usage: 'learn <recordings..>',
+        printsData: true,
         describe: 'Learn a YAML design from OpenTelemetry, Jaeger or Zipkin traces',
         values: { reporter: EXPERIMENT_REPORTERS },
       },
@@ -218,6 +222,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     command(
       {
         usage: 'explain [design]',
+        printsData: true,
         inferred: 'design',
         describe: 'Convert a YAML design to a TypeScript scenario',
       },
@@ -352,6 +357,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     ofScenarios(
       {
         usage: 'export [source]',
+        printsData: true,
         inferred: 'source',
         describe: 'Export a run for Perfetto, ShiViz or OpenTelemetry, or as CSV',
       },

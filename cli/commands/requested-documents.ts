@@ -31,6 +31,8 @@ function versionOf(file: string | number): string | undefined {
 export class RequestedDocuments {
   /** The terminal for the command, which notices its output. */
   readonly terminal: Terminal;
+  /** Whether a program may read stdout, so that it must have nothing but the command's output. */
+  readonly usesStdout: boolean;
   readonly #name: string;
   readonly #argv: readonly string[];
   readonly #targets: readonly Target[];
@@ -56,6 +58,8 @@ export class RequestedDocuments {
       const format = FORMATS.find((one) => one === name && offered.includes(one));
       return format === undefined ? [] : { format, path, version: path && versionOf(path) };
     });
+    this.usesStdout =
+      command.printsData === true || words.some((word) => word === 'csv' || FORMATS.some((one) => one === word));
     this.#name = command.name;
     this.#argv = argv;
     this.#values = Object.values(others).flat().map(String);

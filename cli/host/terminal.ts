@@ -14,6 +14,8 @@ export interface Terminal {
   err(text: string): void;
   /** Replaces the current status line. It is only present if stderr is a terminal. */
   readonly live?: (text: string) => void;
+  /** Sets whether stdout is only for `out` and `part`. What other code writes there then goes to stderr. */
+  readonly reserve?: (isReserved: boolean) => void;
   /** Whether stdout supports colour. */
   readonly colour: boolean;
   /** Whether stderr supports colour. Absent means false. */
@@ -43,8 +45,9 @@ const RENEW = '\r\u001b[2K';
 export function terminalOf({ stdout, stderr, env }: Host, argv: readonly string[]): Terminal {
   const colour = supportsColour(stdout.isTTY === true, env, argv);
   const errColour = supportsColour(stderr.isTTY === true, env, argv);
+  const write = stdout.write.bind(stdout);
   // Output to a file or a pipe is not sanitised.
-  const data = (text: string): void => void stdout.write(stdout.isTTY === true ? sanitise(text, colour) : text);
+  const data = (text: string): void => void write(stdout.isTTY === true ? sanitise(text, colour) : text);
   let hasStatus = false;
   const live = (text: string): void => {
     hasStatus = text !== '';
@@ -64,4 +67,19 @@ export function terminalOf({ stdout, stderr, env }: Host, argv: readonly string[
     width: stdout.columns || undefined,
     errWidth: stderr.columns || undefined,
   };
+}
+
+/** Returns the terminal of the executable, which owns the process's stdout. It starts reserved. */
+export function ownTerminal(argv: readonly string[]): Terminal {
+  const terminal = terminalOf(process, argv);
+  const { stdout, stderr } = process;
+  const direct = stdout.write.bind(stdout);
+  let isDiverted = true;
+  stdout.write = (...args: unknown[]): boolean => {
+    if (!isDiverted) return Reflect.apply(direct, stdout, args) as boolean;
+    Reflect.apply(stderr.write, stderr, args);
+    // After `false`, the pipe from a worker thread would wait for stdout to drain.
+    return true;
+  };
+  return { ...terminal, reserve: (isReserved) => void (isDiverted = isReserved) };
 }
