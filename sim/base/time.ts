@@ -3,7 +3,7 @@
  *
  * A run cannot exceed 2^52 µs (about 142 years), so sums and comparisons are exact in a double.
  */
-import { ConfigError } from './errors.ts';
+import { ConfigError, unlessInvalid } from './errors.ts';
 
 /** An instant or a duration in integer microseconds of virtual time. */
 export type Micros = number & { readonly __unit?: 'µs' };
@@ -66,6 +66,18 @@ export function parsePeriod(value: unknown, field: string): Micros {
   const period = parseDuration(value, field);
   if (period === 0) throw new ConfigError(field, value, 'a duration above 0');
   return period;
+}
+
+/**
+ * Parses an amount of time that may be negative or, as a number of microseconds, fractional.
+ * @throws ConfigError for `field` if the value is neither a finite number nor a duration with an optional sign.
+ */
+export function parseOffset(value: unknown, field: string): number {
+  if (Number.isFinite(value)) return value as number;
+  const [, sign, text] = (typeof value === 'string' && /^\s*([+-]?)(.*)$/s.exec(value)) || [];
+  const size = unlessInvalid(() => parseDuration(text, field));
+  if (size === undefined) throw new ConfigError(field, value, 'microseconds, or a duration such as "2s" or "-250ms"');
+  return sign === '-' ? 0 - size : size;
 }
 
 /** Formats a duration as the shortest string that `parseDuration` reads back exactly: `250ms`, `1.5s`, `17us`. */

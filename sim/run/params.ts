@@ -1,6 +1,7 @@
 /** Scenario parameters. They are typed, have defaults and bounds, and can be set from the command line. */
-import { ConfigError } from '../base/errors.ts';
+import { ConfigError, isAccepted } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
+import { isRecord } from '../base/objects.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 
@@ -146,6 +147,30 @@ export const choice = <const T extends string>(fallback: T, values: readonly T[]
     },
   };
 };
+
+/** Returns a declaration for a default value, as code. */
+function declarationFor(value: unknown): string {
+  if (typeof value === 'boolean') return `flag(${value})`;
+  if (typeof value === 'number') return `${Number.isInteger(value) && value >= 0 ? 'count' : 'number'}(${value})`;
+  if (typeof value === 'string')
+    return isAccepted(() => parseDuration(value, '')) ? `span('${value}')` : `choice('${value}', ['${value}', …])`;
+  return Array.isArray(value) && typeof value[0] === 'string' ? declarationFor(value[0]) : 'count(3)';
+}
+
+/**
+ * Returns the parameters of a scenario.
+ * @throws ConfigError if one has not been declared with `flag`, `count` or the like.
+ */
+export function checkParamSpecs(specs: ParamSpecs, field: string): ParamSpecs {
+  if (!isRecord(specs)) throw new ConfigError(field, specs, 'an object of parameters, such as { fixed: flag(false) }');
+  for (const [name, given] of Object.entries<unknown>(specs)) {
+    if (isRecord(given) && typeof given['parse'] === 'function') continue;
+    const example = declarationFor(isRecord(given) ? given['default'] : given);
+    const expected = `a parameter from flag(), count(), number(), span() or choice(), such as ${example}`;
+    throw new ConfigError(`${field}.${name}`, given, expected);
+  }
+  return specs;
+}
 
 /** Parameters that a scenario accepts without declaring them, such as every field of a YAML design. They have no defaults. */
 export interface OpenParams {

@@ -13,7 +13,7 @@ import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { SteadyStateOptions } from '../check/steady-state/options.ts';
 import type { Audit } from './audit.ts';
-import type { ParamSpecs, ParamsOf } from './params.ts';
+import { checkParamSpecs, type ParamSpecs, type ParamsOf } from './params.ts';
 import { CALLBACK_KINDS, type CallbackKind } from '../world/dropped-callbacks.ts';
 import type { World } from '../world/world.ts';
 import { labelsFrom, SCENARIO_NAME, type Lesson } from './scenario-labels.ts';
@@ -286,8 +286,15 @@ function validateSpec<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>): void {
     );
   if (typeof spec.build !== 'function')
     throw new ConfigError(`${where}: build`, spec.build, 'a function that adds the nodes to the world');
-  if (spec.checks !== undefined && typeof spec.checks !== 'function')
-    throw new ConfigError(`${where}: checks`, spec.checks, 'a function that returns the checks');
+  for (const field of ['checks', 'faults', 'audits', 'steadyState', 'warnings', 'assumptions'] as const) {
+    const given: unknown = spec[field];
+    if (given !== undefined && typeof given !== 'function' && (given !== null || field === 'checks'))
+      throw new ConfigError(
+        `${where}: ${field}`,
+        given,
+        `a function that returns the ${field}, as in ${field}: () => …`,
+      );
+  }
   if (typeof expect !== 'function' && (typeof expect !== 'object' || expect === null)) {
     throw new ConfigError(
       `${where}: expect`,
@@ -311,7 +318,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     name,
     question,
     ...labelsFrom(spec, where),
-    params: spec.params ?? {},
+    params: checkParamSpecs(spec.params ?? {}, `${where}: params`),
     seed: spec.seed ?? name,
     recovery: spec.recovery === false ? false : parseDuration(spec.recovery ?? s(5), `${where}: recovery`),
     ...((spec.checks ?? spec.recovery) === undefined && { [USES_DEFAULT_CHECKS]: true }),

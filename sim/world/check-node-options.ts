@@ -1,6 +1,11 @@
 /** Validates the options of a node. */
 import { ConfigError } from '../base/errors.ts';
+import { numberWithin } from '../base/numbers.ts';
+import { isRecord } from '../base/objects.ts';
+import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
+import { parseOffset } from '../base/time.ts';
+import { compile } from '../random/sampler.ts';
 import type { NodeRef } from './actor.ts';
 import type { CpuOptions } from './cpu.ts';
 import type { DiskOptions } from './disk.ts';
@@ -42,12 +47,48 @@ export function checkNodeOptions(options: NodeOptions<never, never>, id: string)
   )
     throw new ConfigError(`${where}.multiplexed`, multiplexed, 'a list of nodes');
   if (component !== undefined) checkNodeComponent(component, `${where}.component`);
-  if (cpu !== undefined) checkOptions(cpu, CPU, `${where}.cpu`);
-  if (disk !== undefined) checkOptions(disk, DISK, `${where}.disk`);
-  if (clock !== undefined) checkOptions(clock, CLOCK, `${where}.clock`);
-  if (ntp !== undefined) checkOptions(ntp, NTP, `${where}.ntp`);
+  checkName(options.zone, where, 'zone');
+  checkName(options.region, where, 'region');
+  if (cpu !== undefined) checkCpu(cpu, `${where}.cpu`);
+  if (disk !== undefined) checkDisk(disk, `${where}.disk`);
+  if (clock !== undefined) checkClock(clock, `${where}.clock`);
+  if (ntp !== undefined) checkNtp(ntp, `${where}.ntp`);
+  if (!isRecord(pools)) throw new ConfigError(`${where}.pools`, pools, 'sizes by name, such as { connections: 10 }');
   for (const [name, size] of Object.entries(pools)) {
     if (!Number.isSafeInteger(size) || size < 1)
       throw new ConfigError(`${where}.pools.${name}`, size, 'an integer of at least 1');
   }
+}
+
+function checkName(name: string | undefined, where: string, field: 'zone' | 'region'): void {
+  if (typeof (name ?? '') !== 'string')
+    throw new ConfigError(`${where}.${field}`, name, `a name, such as '${field}-1'`);
+}
+
+function checkCpu(cpu: CpuOptions, where: string): void {
+  const { servers, queue } = checkOptions(cpu, CPU, where);
+  numberWithin(servers ?? 1, `${where}.servers`, { above: 0, max: Infinity }, 'a number of cores');
+  numberWithin(queue ?? 0, `${where}.queue`, { min: 0, max: Infinity }, 'a number of jobs');
+}
+
+function checkDisk(disk: DiskOptions, where: string): void {
+  const { fsync, crashKeeps } = checkOptions(disk, DISK, where);
+  compile(fsync ?? 0, `${where}.fsync`);
+  oneOf(crashKeeps ?? 'nothing', ['nothing', 'prefix', 'subset', 'torn'], `${where}.crashKeeps`);
+}
+
+function checkClock(clock: ClockOptions, where: string): void {
+  const { offset, driftPpm } = checkOptions(clock, CLOCK, where);
+  parseOffset(offset ?? 0, `${where}.offset`);
+  numberWithin(driftPpm ?? 0, `${where}.driftPpm`, { min: -1_000_000 }, 'a number of parts per million');
+}
+
+function checkNtp(ntp: NtpOptions, where: string): void {
+  const { every, uncertainty, slewPpm, stepAbove } = checkOptions(ntp, NTP, where);
+  if (parseOffset(every ?? 1, `${where}.every`) <= 0)
+    throw new ConfigError(`${where}.every`, every, 'a duration above 0, such as "64s"');
+  for (const [field, value] of Object.entries({ uncertainty, stepAbove: stepAbove === Infinity ? 0 : stepAbove }))
+    if (parseOffset(value ?? 0, `${where}.${field}`) < 0)
+      throw new ConfigError(`${where}.${field}`, value, 'a duration of at least 0, such as "1ms"');
+  numberWithin(slewPpm ?? 0, `${where}.slewPpm`, { min: 0, max: Infinity }, 'a number of parts per million');
 }

@@ -6,16 +6,16 @@
  * 1 + drift: monotonic(t) = ∫ r dt, and wall(t) = offset + steps + ∫ (r + slew) dt. A frozen clock has rate 0. Actors
  * never see true time. Readings are integer microseconds.
  */
-import type { Micros } from '../base/time.ts';
+import { parseOffset, type Duration, type Micros } from '../base/time.ts';
 import { credit, type Effect } from './effect.ts';
 
 /** The skew and drift of a node's clock. */
 export interface ClockOptions {
   /**
-   * The initial clock skew: wall clock minus true time, in µs. It may be negative.
+   * The initial clock skew: wall clock minus true time, in µs or with a unit. It may be negative, as in `'-2s'`.
    * @defaultValue `0`
    */
-  offset?: number;
+  offset?: Duration;
   /**
    * The clock drift in parts per million: 200 gains 200 µs per second. It must be above −1,000,000.
    * @defaultValue `0`
@@ -90,8 +90,8 @@ export class NodeClock {
     this.ownDrift = options.driftPpm ?? 0;
     this.drift = this.ownDrift / 1_000_000;
     this.monotonicSegment = new Segment(0, 1 + this.drift);
-    this.wallSegment = new Segment(options.offset ?? 0, 1 + this.drift);
-    const { offset = 0 } = options;
+    const offset = parseOffset(options.offset ?? 0, 'clock.offset');
+    this.wallSegment = new Segment(offset, 1 + this.drift);
     const rate = 1 + this.drift;
     this.start = { at: 0, monotonic: 0, wall: offset };
     // The clock is created lazily, possibly long after the start, so the first entry is for time 0.

@@ -243,9 +243,10 @@ export class Node {
     this.firstTimer = world.timers.reserve(actor.timerNames.length);
     this.zone = options.zone ?? 'zone-a';
     this.region = options.region ?? 'region-1';
-    this.bootTime = parseDuration(options.bootTime ?? ms(100), 'bootTime');
+    this.bootTime = parseDuration(options.bootTime ?? ms(100), `node ${ref.id}.bootTime`);
     this.supervisor = options.supervisor && new Supervisor(options.supervisor, `node ${ref.id}.supervisor`);
-    this.perMessage = options.perMessage === undefined ? undefined : compile(options.perMessage);
+    this.perMessage =
+      options.perMessage === undefined ? undefined : compile(options.perMessage, `node ${ref.id}.perMessage`);
     this.multiplexed = options.multiplexed && new Set(options.multiplexed.map((callee) => callee.index));
     this.options = options;
     if (options.clock !== undefined) world.columns.mark(index, SKEWED, this.clock.rate !== 1);

@@ -5,8 +5,7 @@
  * is corrected immediately by a step. A smaller one is slewed at up to `slewPpm`, until it is gone or until the next
  * poll.
  */
-import type { Micros } from '../base/time.ts';
-import { ms, s } from '../base/time.ts';
+import { ms, parseOffset, s, type Duration, type Micros } from '../base/time.ts';
 import type { RandomStream } from '../random/stream.ts';
 import { credit, type Effect } from './effect.ts';
 import type { NodeClock } from './node-clock.ts';
@@ -17,22 +16,22 @@ export interface NtpOptions {
    * The poll interval.
    * @defaultValue 64 s.
    */
-  every?: Micros;
+  every?: Duration;
   /**
-   * The maximum error of a measurement, in µs.
+   * The maximum error of a measurement.
    * @defaultValue 1 ms.
    */
-  uncertainty?: Micros;
+  uncertainty?: Duration;
   /**
    * The maximum slew rate, in parts per million.
    * @defaultValue `500`
    */
   slewPpm?: number;
   /**
-   * The offset above which the clock is stepped instead of slewed.
+   * The offset above which the clock is stepped instead of slewed. With `Infinity`, it is never stepped.
    * @defaultValue 128 ms.
    */
-  stepAbove?: Micros;
+  stepAbove?: Duration;
 }
 
 export class NtpClient {
@@ -48,10 +47,11 @@ export class NtpClient {
   constructor(clock: NodeClock, random: RandomStream, options: NtpOptions = {}) {
     this.clock = clock;
     this.random = random;
-    this.every = options.every ?? s(64);
-    this.uncertainty = options.uncertainty ?? ms(1);
+    this.every = parseOffset(options.every ?? s(64), 'ntp.every');
+    this.uncertainty = parseOffset(options.uncertainty ?? ms(1), 'ntp.uncertainty');
     this.slewPpm = options.slewPpm ?? 500;
-    this.stepAbove = options.stepAbove ?? ms(128);
+    this.stepAbove =
+      options.stepAbove === Infinity ? Infinity : parseOffset(options.stepAbove ?? ms(128), 'ntp.stepAbove');
   }
 
   redraw(salt: number): void {

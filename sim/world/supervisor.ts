@@ -66,7 +66,9 @@ export class Supervisor {
     if (!(this.factor >= 1 && this.factor < Infinity))
       throw new ConfigError(`${field}.factor`, options.factor, 'a number of at least 1');
     if (this.max < this.first) throw new ConfigError(`${field}.max`, options.max, 'at least `first`');
-    this.immediate = options.immediate === true;
+    this.immediate = options.immediate ?? false;
+    if (typeof this.immediate !== 'boolean')
+      throw new ConfigError(`${field}.immediate`, this.immediate, 'true or false');
   }
 
   /** Records that the process has started. */

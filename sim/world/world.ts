@@ -177,6 +177,13 @@ export class World {
    * with `node`.
    */
   refs<P, S = never>(prefix: string, count: number): NodeRef<P, S>[] {
+    if (typeof prefix !== 'string') {
+      const expected =
+        "a prefix and a count, as in refs('node', 3). For a list of names, use names.map((name) => world.ref(name))";
+      throw new ConfigError('world.refs: prefix', prefix, expected);
+    }
+    if (!(Number(count) >= 0 && Number(count) < Infinity))
+      throw new ConfigError('world.refs: count', count, `the number of nodes, as in refs('${prefix}', 3)`);
     return Array.from({ length: count }, (_, i) => this.ref<P>(`${prefix}${i + 1}`));
   }
 
@@ -195,6 +202,8 @@ export class World {
   /** Adds a node that runs an actor. */
   node<S, P>(name: string | NodeRef<P>, options: NodeOptions<S, P>): NodeRef<P, S> {
     const ref = typeof name === 'string' ? this.ref<P>(name) : name;
+    if (typeof (ref as NodeRef<P> | undefined)?.index !== 'number')
+      throw new ConfigError('world.node: name', name, "one name or reference, as in node('a', { actor })");
     if (this.nodes[ref.index] !== undefined) throw new SimulationError('topology', `node ${ref.id} is placed twice`);
     const inner = options as unknown as NodeOptions<never, never>;
     checkNodeOptions(inner, ref.id);
