@@ -48,6 +48,8 @@ const githubSearch = ({
       - if: always()
         run: ${quoted('cat orrery-report/*.search.md >> "$GITHUB_STEP_SUMMARY" || true')}`;
 
+const SOURCE_HINT = "An HTML report contains the scenario's code and the files that it imports.";
+
 const reportHint = (search: Search | undefined): string =>
   search
     ? 'Open the .search.html file for the findings, and for all that was not tested.'
@@ -81,6 +83,7 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
           package-manager-cache: false
 ${commands.map((command) => `      - run: ${quoted(command)}`).join('\n')}${search ? githubSearch(search) : ''}
       # ${reportHint(search)}
+      # ${SOURCE_HINT}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -95,6 +98,7 @@ ${[...(folder === '' ? [] : [`cd ${shellQuoted(folder.replace(/^-/, './-'))}`]),
   artifacts:
     when: always
     # ${reportHint(search)}
+    # ${SOURCE_HINT}
     paths:
       - ${quoted(gitlabPath(within(folder, 'orrery-report')))}
 `;
