@@ -2,6 +2,7 @@
 import type * as Http from 'node:http';
 import { hasChange } from '../sim/base/behaviour.ts';
 import { checkOptions, ConfigError, type Invocation, type OptionFields } from '../sim/index.ts';
+import type { World } from '../sim/internal.ts';
 import { checkHar, readRecording, recordedSettings, useRecording, type Recording } from './clients/har/recording.ts';
 import { byMethod, byStatus, type HttpAnswer, type HttpCall } from './clients/history/http-calls.ts';
 import { neverArrived, type Ending } from './os/base/recorder.ts';
@@ -25,6 +26,7 @@ import {
 } from './clients/load/options.ts';
 import type { Call, LoadGenerator, LoadOptions, LoadRequests, LoadTlsOptions } from './clients/load/options.ts';
 import { RouteNames } from './clients/load/route-names.ts';
+import { credentialMasker, maskingErrors } from './secrets/load-credentials.ts';
 
 /** A request of `httpLoad`. */
 export interface HttpLoadRequest {
@@ -108,6 +110,10 @@ interface Request {
  * @throws ConfigError if an option is invalid.
  */
 export function httpLoad(options: HttpLoadOptions): LoadGenerator {
+  return maskingErrors(options, () => loadFrom(options));
+}
+
+function loadFrom(options: HttpLoadOptions): LoadGenerator {
   checkOptions(options, OPTIONS, 'httpLoad');
   const { keepAlive = true, operation = byMethod, ending = endingBy(options.okStatuses) } = options;
   checkFunctions({ operation, ending }, 'httpLoad');
@@ -133,8 +139,11 @@ export function httpLoad(options: HttpLoadOptions): LoadGenerator {
   return generatorFrom(options, 'httpLoad', () => (thread) => {
     const agents = new HttpAgents(thread, agent);
     const routes = new RouteNames();
+    const mask = credentialMasker(thread.machine.run as World, thread.machine.name);
+    mask(targets);
     return (n, random) => {
       const request = select(n, random);
+      mask(request);
       const url = new URL(request.path, targets[n % targets.length]);
       const opener = agents.opener(url, random);
       const call = { method: request.method, url, body: request.body === undefined ? null : valueOf(request.body) };
@@ -159,6 +168,7 @@ function sessionLoad(options: HttpLoadOptions, client: ClientSettings): LoadGene
     return {
       driver(world, name) {
         if (recording !== undefined) useRecording(world, recording);
+        credentialMasker(world, name)([client.targets, options.headers, options.login, options.steps, options.values]);
         const isLegacy = !hasChange(world.behaviour, 'exploration');
         const Usual = settings.explore && !isLegacy ? ExploringEngine : SessionEngine;
         const Engine = world.experiment === undefined ? Usual : ExperimentEngine;

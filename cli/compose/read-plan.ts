@@ -5,8 +5,10 @@ import type { ScenarioPlan } from '../../compose/base/model.ts';
 import { planOf } from '../../compose/plan/plan.ts';
 import { scenarioText } from '../../compose/scenario-text.ts';
 import { addSecrets, maskOf, watchingSecrets } from '../../compose/env/secret-files.ts';
+import { credentialsIn } from '../../programs/secrets/load-credentials.ts';
 import type { Mask } from '../../programs/secrets/mask.ts';
 import { withSlashes } from '../../programs/os/base/host-paths.ts';
+import { ConfigError } from '../../sim/base/errors.ts';
 import { PROJECT_FILES } from '../host/project-files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { readText } from '../host/files.ts';
@@ -32,7 +34,10 @@ export function readPlan(paths: readonly string[], folder: string, flags: Compos
     const plan = planOf(project, files, absolute(folder));
     return { ...plan, notes: planMask(plan).data(plan.notes) };
   } catch (error) {
-    throw maskOf(files).data(error);
+    // An invalid value of `x-orrery` can contain the credentials of a load.
+    throw maskOf(files)
+      .add(credentialsIn(error instanceof ConfigError ? error.value : []))
+      .data(error);
   }
 }
 

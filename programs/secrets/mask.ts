@@ -21,12 +21,18 @@ const IDENTITY = new Set(['id', 'check']);
 const CONSTANTS = new Set(['status', 'kind', 'kinds', 'outcome', 'type', 'role', 'phase', 'verb']);
 /** These fields of an operation have the data of programs. Any other number, such as a time, equals a secret by chance. */
 const PAYLOADS = new Set(['input', 'output']);
+/** These fields of a step have the data of a request. Its numbers must be restored with their type. */
+const BODIES = new Set(['body', 'form', 'multipart']);
+const AS_NUMBER = ' as a number';
 
 export class Mask {
   readonly #finder = new Finder();
   readonly #labels = new Map<string, string>();
   readonly #numbers = new Map<number, string>();
-  readonly #taken = new Set<string>();
+  /** The values by their labels. */
+  readonly #values = new Map<string, string>();
+  /** The further names of values that have a label. Another run may have learnt them in another order. */
+  readonly #aliases = new Map<string, string>();
 
   get isEmpty(): boolean {
     return this.#labels.size === 0;
@@ -36,13 +42,16 @@ export class Mask {
   add(secrets: readonly Secret[]): this {
     // A password that is both a variable and a part of a URL gets the name of the variable.
     for (const { name, part, value } of secrets.toSorted((a, b) => Number('part' in a) - Number('part' in b))) {
-      if (this.#labels.has(value)) continue;
       const plain = (part === undefined ? name : `${name} ${part}`).replaceAll(/[^\w .-]/g, '_');
+      if (this.#labels.has(value)) {
+        this.#aliases.set(plain, value);
+        continue;
+      }
       let label = plain;
-      for (let count = 2; this.#taken.has(label); count++) label = `${plain} ${count}`;
-      this.#taken.add(label);
+      for (let count = 2; this.#values.has(label); count++) label = `${plain} ${count}`;
+      this.#values.set(label, value);
       this.#labels.set(value, label);
-      if (/^[1-9]\d+$/.test(value)) this.#numbers.set(Number(value), `[masked ${label}]`);
+      if (/^[1-9]\d+$/.test(value)) this.#numbers.set(Number(value), label);
       this.#finder.add(value, label);
     }
     return this;
@@ -53,15 +62,24 @@ export class Mask {
     let result = '';
     let from = 0;
     for (const { start, end, label } of this.#finder.find(text)) {
-      result += `${text.slice(from, start)}[masked ${label}]`;
+      result += `${text.slice(from, start)}[masked ${this.#labels.get(text.slice(start, end)) ?? label}]`;
       from = end;
     }
     return result + text.slice(from);
   }
 
-  /** Restores the secrets in masked text. */
-  unmasked(text: string): string {
-    const valueOf = (label: string): string | undefined => [...this.#labels].find(([, one]) => one === label)?.[0];
+  /** Returns the parts of a text that would be masked. */
+  secretsIn(text: string): string[] {
+    return this.#finder.find(text).map(({ start, end }) => text.slice(start, end));
+  }
+
+  /** Restores the secrets in masked text, or the number that it stands for. */
+  unmasked(text: string): string | number {
+    const valueOf = (label: string): string | undefined => this.#values.get(label) ?? this.#aliases.get(label);
+    const number = text.endsWith(`${AS_NUMBER}]`)
+      ? valueOf(text.slice('[masked '.length, -AS_NUMBER.length - 1))
+      : undefined;
+    if (number !== undefined) return Number(number);
     return text.replaceAll(/\[masked ([^\]]+)\]/g, (all, label: string) => valueOf(label) ?? all);
   }
 
@@ -72,9 +90,11 @@ export class Mask {
   data<T>(data: T, names: Iterable<string> = []): T {
     if (this.isEmpty) return data;
     const known = new Map<unknown, unknown>([...names].map((name) => [name, name]));
-    const visit = (value: unknown, key = '', isInPayload = false): unknown => {
-      const isPayload = isInPayload || PAYLOADS.has(key);
-      if (typeof value === 'number' && isPayload) return this.#numbers.get(value) ?? value;
+    const visit = (value: unknown, key = '', outer?: string): unknown => {
+      // This follows the label of a number. It is undefined where numbers are not masked.
+      const suffix = outer ?? (PAYLOADS.has(key) ? '' : BODIES.has(key) ? AS_NUMBER : undefined);
+      if (typeof value === 'number' && suffix !== undefined && this.#numbers.has(value))
+        return `[masked ${this.#numbers.get(value)}${suffix}]`;
       if (typeof value === 'string' && CONSTANTS.has(key) && /^[a-z-]{1,12}$/.test(value)) return value;
       if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return value;
       if (!known.has(value)) {
@@ -82,12 +102,11 @@ export class Mask {
         known.set(value, value);
         known.set(
           value,
-          typeof value === 'string' ? this.text(value) : copyOf(value, key, isPayload ? visitPayload : visit),
+          typeof value === 'string' ? this.text(value) : copyOf(value, key, (item, name) => visit(item, name, suffix)),
         );
       }
       return known.get(value);
     };
-    const visitPayload = (value: unknown, key?: string): unknown => visit(value, key, true);
     return visit(data) as T;
   }
 }

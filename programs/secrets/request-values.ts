@@ -2,7 +2,8 @@
  * Applies the rule for env files to the values of a request. A request also carries business data, which findings need,
  * so that stays readable unless its name is that of a secret.
  */
-import { isSecret, SECRET_NAME, secretsOf, type Secret } from './values.ts';
+import { snakeCase } from '../../sim/base/text.ts';
+import { isSecret, isWords, SECRET_NAME, secretsOf, type Secret } from './values.ts';
 
 /** A longer word is the content of a file, and would make every search for secrets slow. */
 const MAX_LENGTH = 8_000;
@@ -20,6 +21,23 @@ const EMAIL = /^[^\s@/:]+@[\w.-]+\.[a-z]{2,}$/i;
 const WORD = /^(?:\p{Lu}?\p{Ll}{2,18}(?:\p{Lu}\p{Ll}{1,14}){0,3}|\p{Lu}{1,14}|[\p{Lo}\p{Lm}\p{M}]+|\p{L}?\d{0,6})$/u;
 const PASSPHRASE = /^(?=.{20})(?:[a-z]+(?: [a-z]+){3,}|[A-Za-z\d]+(?:[-_.][A-Za-z\d]+){3,})$/;
 const XML_ELEMENT = /<([\w:.-]{1,64})(?: [^<>]*)?>([^<>]+)(?=<\/)/g;
+
+/** Whether a value looks generated, so that it cannot occur twice by chance. */
+export const isOpaque = (value: string): boolean =>
+  /^[\w.~+/=%:|$-]{8,}$/.test(value) &&
+  !/^\d{4}-\d\d-\d\d(T|$)|^\w+:\/\/|^\/[a-z]+\/|^[\d.:-]{1,14}$/.test(value) &&
+  (/\d/.test(value) || (value.length >= 12 && !isWords(value.replace(/(?<=[a-z]{2})(?=[A-Z][a-z]{2})/g, ' '))));
+
+export const isCredential = (name: string): boolean =>
+  /passw|pwd|secret|[cx]srf|(^|_)(pass|token|jwt|authorization|auth|credentials?|session|sid|otp|pin|signature|cv[cv]|card_number|(api|access|private|app|admin)_?key)(_id)?$|^x_(?!idem).*key$/.test(
+    snakeCase(name),
+  );
+
+/** Whether a name is that of a key which a client makes for one request. */
+export const isRequestKey = (name: string): boolean =>
+  /idempoten|nonce|dedup|(request|correlation|trace|mutation|operation|transaction|message|event|client)_(id|key|uuid)$/.test(
+    snakeCase(name),
+  );
 
 function isBusinessData(name: string, value: string): boolean {
   if (SECRET_NAME.test(name)) return false;

@@ -43,7 +43,7 @@ class RunSecrets {
     this.#pending.push([path, text]);
   }
 
-  /** Adds secrets that are not from an env file, such as the credentials in a recording. */
+  /** Adds secrets that are not from an env file, such as the credentials of a load. */
   addSecrets(secrets: readonly Secret[]): void {
     this.#known.push(...secrets);
   }

@@ -1,8 +1,9 @@
 /** The schemas to try for a field of which only the name is known. They decide the order of trials, and no verdict. */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { FieldRead } from '../observation/base/observation.ts';
 import type { Fields } from '../openapi/api.ts';
 import type { Column } from '../openapi/catalogue.ts';
-import { referredKind, snakeCase, stem } from '../openapi/names.ts';
+import { referredKind, stem } from '../openapi/names.ts';
 import type { Route } from '../openapi/routes.ts';
 import { typeOf } from '../openapi/schema.ts';
 import { nameOf } from './schemas.ts';

@@ -1,10 +1,10 @@
 /** The input from which the fields of an operation are learned. */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { LoggedStatement } from '../../os/base/logged-statement.ts';
 import type { FieldRead, Observation } from '../observation/base/observation.ts';
 import type { ApiRequest, RequestData } from '../openapi/api.ts';
 import type { Keys } from '../openapi/keys.ts';
 import type { Progress } from '../openapi/knowledge.ts';
-import { snakeCase } from '../openapi/names.ts';
 import type { Pool } from '../openapi/pool.ts';
 import type { Route, Slot } from '../openapi/routes.ts';
 import { nameOf } from './schemas.ts';

@@ -1,7 +1,7 @@
 /** The rules that decide which fields a request has. */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { FieldPath, FieldRead } from '../observation/base/observation.ts';
 import { camelCase } from '../openapi/keys.ts';
-import { snakeCase } from '../openapi/names.ts';
 import { candidatesFor, CREDENTIAL, ROLE, SET_BY_SERVER, USUAL_HEADER } from './candidates.ts';
 import { depthOf, isDenied, mayBeAboutTypes, ownReadsOf, type Evidence } from './evidence.ts';
 import type { Decision, Failure, RouteState } from './route-state.ts';

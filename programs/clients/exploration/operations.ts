@@ -1,5 +1,5 @@
 /** The operations of all services, in the order in which an exploration tries them. */
-import { snakeCase } from '../openapi/names.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { Entity } from '../openapi/pool.ts';
 import { routesOf, type Route } from '../openapi/routes.ts';
 import { isExcluded } from '../openapi/exclude.ts';

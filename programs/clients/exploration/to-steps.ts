@@ -1,6 +1,7 @@
 /** Turns the attempts of an exploration into steps that other users can send: values become placeholders. */
 import { isReference, type Cells, type PreparedRow } from '../../../sim/base/prepared-row.ts';
-import { normalise, snakeCase } from '../openapi/names.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
+import { normalise } from '../openapi/names.ts';
 import { idOf } from '../openapi/pool.ts';
 import type { Binding } from '../openapi/references.ts';
 import { Upload } from '../openapi/uploads.ts';

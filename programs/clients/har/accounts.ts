@@ -1,5 +1,5 @@
 /** Recognises the recorded requests that manage accounts, and the credentials in them. */
-import { snakeCase } from '../openapi/names.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
 import { PASSWORD } from '../sessions/auth-routes.ts';
 import { changesData, type Call } from './calls.ts';
 import { fieldsOf, wordsOf, type Field } from './fields.ts';

@@ -1,5 +1,6 @@
 /** Converts the requests of a recording to the `login` and `steps` of sessions. */
 import { isRecord } from '../../../sim/base/objects.ts';
+import { isCredential } from '../../secrets/request-values.ts';
 import type { Secret } from '../../secrets/values.ts';
 import { accessTokenAmong } from '../sessions/credentials.ts';
 import type { HttpRequestStep, HttpSessionOptions, HttpStep } from '../sessions/options.ts';
@@ -10,7 +11,6 @@ import { changesData, type Call } from './calls.ts';
 import { BRACES, stepOf } from './fields.ts';
 import { Linker, TOKEN_HEADER, type LinkOptions } from './linker.ts';
 import { hostKey, type Selection } from './select.ts';
-import { isCredential } from './shapes.ts';
 import { sourcesOf } from './sources.ts';
 
 export interface Script {

@@ -1,8 +1,8 @@
 /** Turns a recorded request into a step, and offers each value in it for replacement by a placeholder. */
 import { groupBy } from '../../../sim/base/collections.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
 import { SECRET_NAME } from '../../secrets/values.ts';
-import { snakeCase } from '../openapi/names.ts';
 import { LargeInteger } from '../sessions/large-integers.ts';
 import type { HttpRequestStep, HttpStepFile } from '../sessions/options.ts';
 import { percentDecoded } from '../sessions/template.ts';

@@ -1,6 +1,7 @@
 /** Decides, request by request, which recorded values become placeholders, and where each placeholder gets its value. */
-import { UUID_PATTERN } from '../../../sim/base/text.ts';
-import { normalise, snakeCase, stem } from '../openapi/names.ts';
+import { snakeCase, UUID_PATTERN } from '../../../sim/base/text.ts';
+import { isCredential, isOpaque, isRequestKey } from '../../secrets/request-values.ts';
+import { normalise, stem } from '../openapi/names.ts';
 import { SECRET } from '../sessions/mail.ts';
 import type { HttpMailStep } from '../sessions/options.ts';
 import { BUILT_IN_PLACEHOLDERS } from '../sessions/settings.ts';
@@ -9,7 +10,7 @@ import { accountRoleOf, identityIn, identityPartOf, isEmail, isOtherAccount, typ
 import { changesData, type Call } from './calls.ts';
 import { wordsOf, type Field } from './fields.ts';
 import { RecordedValues } from './recorded-values.ts';
-import { isCredential, isKeyName, isOpaque, isRequestKey, patternLike, UUID, variationOf, wordsIn } from './shapes.ts';
+import { isKeyName, patternLike, UUID, variationOf, wordsIn } from './shapes.ts';
 import { Sources, type Source } from './sources.ts';
 
 /** The parts of a step that linking adds. */

@@ -1,7 +1,8 @@
 /** Finds a value in a page, such as a CSRF token in a form or an id in a link. */
+import { isCredential, isOpaque } from '../../secrets/request-values.ts';
 import { firstMatch } from '../sessions/template.ts';
 import type { Field } from './fields.ts';
-import { isCredential, isKeyName, isOpaque } from './shapes.ts';
+import { isKeyName } from './shapes.ts';
 
 const CONTEXT = 30;
 

@@ -1,10 +1,10 @@
 /** Keeps secrets out of the steps of a recording, because repros store the steps and must restore them exactly. */
-import { secretsOfField } from '../../secrets/request-values.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
+import { isCredential, isOpaque, secretsOfField } from '../../secrets/request-values.ts';
 import { SECRET_NAME, secretsOfValue, type Secret } from '../../secrets/values.ts';
-import { snakeCase } from '../openapi/names.ts';
 import { isLargeInteger } from '../sessions/large-integers.ts';
 import type { Field } from './fields.ts';
-import { isCredential, isOpaque, UUID } from './shapes.ts';
+import { UUID } from './shapes.ts';
 
 /** These fields belong to a protocol, and name the route or the kind of client. */
 const PROTOCOL = /^(?:operationName|__typename|sha256Hash|x-requested-with|x-apollo-operation-name)$/;

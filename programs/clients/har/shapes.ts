@@ -1,21 +1,10 @@
 /** Classifies recorded values by their shape and their names. */
-import { UUID_PATTERN } from '../../../sim/base/text.ts';
-import { isWords } from '../../secrets/values.ts';
-import { snakeCase, stem } from '../openapi/names.ts';
+import { snakeCase, UUID_PATTERN } from '../../../sim/base/text.ts';
+import { isOpaque, isRequestKey } from '../../secrets/request-values.ts';
+import { stem } from '../openapi/names.ts';
 import type { Field } from './fields.ts';
 
 export const UUID: RegExp = new RegExp(`^${UUID_PATTERN}$`);
-
-/** Whether a value looks generated, so that it cannot occur twice by chance. */
-export const isOpaque = (value: string): boolean =>
-  /^[\w.~+/=%:|$-]{8,}$/.test(value) &&
-  !/^\d{4}-\d\d-\d\d(T|$)|^\w+:\/\/|^\/[a-z]+\/|^[\d.:-]{1,14}$/.test(value) &&
-  (/\d/.test(value) || (value.length >= 12 && !isWords(value.replace(/(?<=[a-z]{2})(?=[A-Z][a-z]{2})/g, ' '))));
-
-export const isCredential = (name: string): boolean =>
-  /passw|pwd|secret|[cx]srf|(^|_)(pass|token|jwt|authorization|auth|credentials?|session|sid|otp|pin|signature|cv[cv]|card_number|(api|access|private|app|admin)_?key)(_id)?$|^x_(?!idem).*key$/.test(
-    snakeCase(name),
-  );
 
 const KEY_WORD = /^(ids?|uuid|uid|guid|pk|slug|key|code?|sku|no|nr|num|number|ref|reference|handle|username)$/;
 
@@ -65,12 +54,6 @@ export function variationOf({ name, value, type }: Field): string | undefined {
     /^(id|key|code|sku|ref|reference|number|isbn|nonce)$|(^|_)(phone|mobile|serial|idempotency|external|barcode|plate)(_|$)|_(sku|ref|reference)$|^(order|invoice|account|part|tracking)_(number|no|code)$/;
   return isCode.test(words) || (isOpaque(value) && isRequestKey(name)) ? sameFormat(value) : undefined;
 }
-
-/** Whether a name is that of a key which a client makes for one request. */
-export const isRequestKey = (name: string): boolean =>
-  /idempoten|nonce|dedup|(request|correlation|trace|mutation|operation|transaction|message|event|client)_(id|key|uuid)$/.test(
-    snakeCase(name),
-  );
 
 /** Returns a regular expression for values of the same shape, to find a code in a message. */
 export function patternLike(value: string): string {

@@ -3,6 +3,7 @@
  * text. A small number or a word also needs a fitting name, because `quantity: 1` is not the order with the id 1.
  */
 import { isRecord } from '../../../sim/base/objects.ts';
+import { isCredential, isOpaque } from '../../secrets/request-values.ts';
 import { isAccount, stem } from '../openapi/names.ts';
 import { LargeInteger, parseExactly } from '../sessions/large-integers.ts';
 import { jsonOf, percentDecoded } from '../sessions/template.ts';
@@ -10,7 +11,7 @@ import { accountRoleOf } from './accounts.ts';
 import { changesData, type Call } from './calls.ts';
 import { fieldsOf, type Field } from './fields.ts';
 import { patternInPage } from './pages.ts';
-import { isCredential, isKeyName, isOpaque, kindsIn, wordsIn } from './shapes.ts';
+import { isKeyName, kindsIn, wordsIn } from './shapes.ts';
 
 /** A value in a response. */
 export interface Source {

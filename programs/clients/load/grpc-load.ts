@@ -2,7 +2,9 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkOptions, ConfigError, type Invocation, type OptionFields } from '../../../sim/index.ts';
+import type { World } from '../../../sim/internal.ts';
 import { plain, type Ending } from '../../os/base/recorder.ts';
+import { credentialMasker, maskingErrors } from '../../secrets/load-credentials.ts';
 import { guarded } from './generator.ts';
 import { Channel, framed, STATUSES } from './grpc-channel.ts';
 import { routeTo } from './instances.ts';
@@ -113,6 +115,10 @@ const byName = ({ method, message }: GrpcCall): Invocation => ({ f: method.repla
  * @throws ConfigError if an option is invalid.
  */
 export function grpcLoad(options: GrpcLoadOptions): LoadGenerator {
+  return maskingErrors(options, () => loadFrom(options));
+}
+
+function loadFrom(options: GrpcLoadOptions): LoadGenerator {
   checkOptions(options, OPTIONS, 'grpcLoad');
   const { tls = false, operation = byName, ending = endingBy(options.okStatuses) } = options;
   checkFunctions({ operation, ending }, 'grpcLoad');
@@ -131,8 +137,11 @@ export function grpcLoad(options: GrpcLoadOptions): LoadGenerator {
     return (thread): CallSource => {
       if (proto !== undefined) thread.machine.uses(pathFrom(folder, file), proto.digest);
       const channels: Record<string, Channel> = {};
+      const mask = credentialMasker(thread.machine.run as World, thread.machine.name);
       return (n, random) => {
         const { call, method, metadata, body } = select(n, random);
+        mask(metadata);
+        mask(call);
         const headers = { ...metadata, ':path': method.path, 'grpc-timeout': deadline };
         const target = targets[n % targets.length] as URL;
         const route = routeTo(thread, target.hostname, random);

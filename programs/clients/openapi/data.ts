@@ -1,10 +1,11 @@
 /** Generates the parameters and the body of one request from schemas, known resources and repairs. */
 import { isRecord } from '../../../sim/base/objects.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { ApiField, ApiOperation, Fields, RequestData } from './api.ts';
 import { conforms, isEqual } from './conforms.ts';
 import type { Progress } from './knowledge.ts';
 import { lastingSchema } from './lasting-values.ts';
-import { normalise, referredKind, snakeCase, stem } from './names.ts';
+import { normalise, referredKind, stem } from './names.ts';
 import { applyObjectRules } from './object-rules.ts';
 import { References, type ReferenceContext } from './references.ts';
 import type { Repair } from './repair.ts';

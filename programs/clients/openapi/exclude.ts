@@ -1,7 +1,6 @@
 /** Decides which operations generated load must leave out. */
-import { matchesWildcards } from '../../../sim/base/text.ts';
+import { matchesWildcards, snakeCase } from '../../../sim/base/text.ts';
 import type { ApiOperation } from './api.ts';
-import { snakeCase } from './names.ts';
 
 const SESSION =
   /(^|_)((log|sign)_?(in|out|up|off)|register|authenticate|oauth2?|oidc|sso|saml|2fa|mfa|t?otp|two_?fa(ctor)?|impersonate|refresh_?tokens?|tokens?_(refresh|renew|revoke)|(forgot|reset|change)_?password)(_|$)/;

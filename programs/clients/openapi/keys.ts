@@ -2,9 +2,10 @@
  * Relates the fields of an API to the keys of its resources, where the document does not. The evidence is the schema of
  * the database, and the fields that a response adds to its request.
  */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { ApiOperation, Fields } from './api.ts';
 import type { Column, Table } from './catalogue.ts';
-import { normalise, referredKind, snakeCase, stem } from './names.ts';
+import { normalise, referredKind, stem } from './names.ts';
 import { isId, newEntity, type Entity, type Pool } from './pool.ts';
 import type { Route } from './routes.ts';
 import { flatten, propertiesOf, typeOf } from './schema.ts';

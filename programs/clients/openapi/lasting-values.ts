@@ -1,6 +1,6 @@
 /** Adapts the schema of a field, so that its request can succeed many times and can prepare other requests. */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { Fields } from './api.ts';
-import { snakeCase } from './names.ts';
 import type { ReferenceContext } from './references.ts';
 import { asList, asNumber, exampleOf, flatten, propertiesOf, typeOf } from './schema.ts';
 

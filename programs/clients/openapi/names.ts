@@ -1,12 +1,5 @@
 /** Compares the names of fields and path segments across naming conventions. */
-
-/** Converts `userID`, `user-id` and `UserId` to `user_id`. */
-export const snakeCase = (name: string): string =>
-  name
-    .replace(/([a-z\d])([A-Z])/g, '$1_$2')
-    .toLowerCase()
-    .replace(/[^\p{L}\d]+/gu, '_')
-    .replace(/^_|_$/g, '');
+import { snakeCase } from '../../../sim/base/text.ts';
 
 /** Reduces a name to lower-case letters and digits. */
 export const normalise = (name: string): string => name.toLowerCase().replace(/[^\p{L}\d]/gu, '');

@@ -1,8 +1,9 @@
 /** The resources that one user has seen. They come from actual responses, because response schemas are often absent. */
 import { isRecord } from '../../../sim/base/objects.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { RandomSource } from '../../../sim/index.ts';
 import type { ApiRequest, Fields } from './api.ts';
-import { isAccount, normalise, referredKind, snakeCase, stem } from './names.ts';
+import { isAccount, normalise, referredKind, stem } from './names.ts';
 import { asList, typeOf } from './schema.ts';
 import { pick } from './values.ts';
 

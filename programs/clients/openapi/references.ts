@@ -1,9 +1,10 @@
 /** Fills the fields of one request that refer to other resources. */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { RandomSource } from '../../../sim/index.ts';
 import type { Fields } from './api.ts';
 import { conforms } from './conforms.ts';
 import type { ApiKnowledge, Progress } from './knowledge.ts';
-import { normalise, referredKind, snakeCase, stem } from './names.ts';
+import { normalise, referredKind, stem } from './names.ts';
 import { choose, idOf, newEntity, type Entity, type Pool } from './pool.ts';
 import type { Route } from './routes.ts';
 import { asText, exampleOf, typeOf } from './schema.ts';

@@ -1,8 +1,9 @@
 /** Infers what a document left out from error responses. The parsers in errors/ read each library's format. */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { Fields } from './api.ts';
 import type { Complaint } from './errors/complaint.ts';
 import { readErrors } from './errors/read-errors.ts';
-import { normalise, referredKind, snakeCase, stem } from './names.ts';
+import { normalise, referredKind, stem } from './names.ts';
 import type { FieldDetails, RequestFields } from './request-fields.ts';
 import { asFields, asList, asNumber } from './schema.ts';
 

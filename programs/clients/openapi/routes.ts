@@ -1,7 +1,8 @@
 /** Infers from paths which kinds of resource each operation produces and consumes, as RESTler does. */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { Api, ApiField, ApiOperation } from './api.ts';
 import { isOwnAccount } from './exclude.ts';
-import { referredKind, snakeCase, stem } from './names.ts';
+import { referredKind, stem } from './names.ts';
 import { flatten, propertiesOf } from './schema.ts';
 
 /** A path parameter. */

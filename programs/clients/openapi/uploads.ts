@@ -1,6 +1,6 @@
 /** Creates the small files that requests upload. */
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { Fields } from './api.ts';
-import { snakeCase } from './names.ts';
 
 export class Upload {
   readonly name: string;

@@ -3,10 +3,11 @@
  * comes first. json-schema-faker provides one if that value breaks the schema's constraints.
  */
 import type { JsonSchema } from 'json-schema-faker';
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { RandomSource } from '../../../sim/index.ts';
 import type { Fields } from './api.ts';
 import { libraries } from './load-libraries.ts';
-import { normalise, snakeCase } from './names.ts';
+import { normalise } from './names.ts';
 import { isCheap, matches, textFor } from './patterns.ts';
 import { asList, asNumber, asText, exampleOf, flatten, partsOf, typeOf } from './schema.ts';
 

@@ -1,8 +1,9 @@
 /** Lists the changes of rows that may give a user more rights. Only a trial shows whether one does. */
 import { groupBy } from '../../../sim/base/collections.ts';
 import type { Cells, PreparedRow } from '../../../sim/base/prepared-row.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { Column, Table } from '../openapi/catalogue.ts';
-import { snakeCase, stem } from '../openapi/names.ts';
+import { stem } from '../openapi/names.ts';
 import { asList } from '../openapi/schema.ts';
 import { RowBuilder, targetOf, type AccountRow, type RowContext } from './row-builder.ts';
 import { PRIVILEGED, wordsFor } from './source-words.ts';

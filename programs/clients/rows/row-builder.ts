@@ -1,8 +1,9 @@
 /** Builds a row that satisfies a lookup and the schema. Its foreign keys refer to existing rows where possible. */
 import type { Cells, PreparedRow } from '../../../sim/base/prepared-row.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
 import type { Column, Table } from '../openapi/catalogue.ts';
 import type { Keys } from '../openapi/keys.ts';
-import { normalise, referredKind, snakeCase } from '../openapi/names.ts';
+import { normalise, referredKind } from '../openapi/names.ts';
 import type { Entity, Pool } from '../openapi/pool.ts';
 import type { Binding } from '../openapi/references.ts';
 import { asList, asNumber } from '../openapi/schema.ts';

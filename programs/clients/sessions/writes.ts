@@ -1,7 +1,7 @@
 /** Decides which routes are the application's writes. A run in which none of them succeeded has tested little. */
 import { hasChange } from '../../../sim/base/behaviour.ts';
+import { snakeCase } from '../../../sim/base/text.ts';
 import { isExcluded } from '../openapi/exclude.ts';
-import { snakeCase } from '../openapi/names.ts';
 import { isWrite } from './exchange.ts';
 import type { Shared } from './shared.ts';
 import { isWriteStep, routeOf } from './step-resources.ts';

@@ -1,13 +1,13 @@
 /** Planted secrets reach the program unchanged, and appear in no output of any command. */
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { septetBytes } from '../../../reports/packing/septets.ts';
 import { unpackTrace } from '../../../reports/packing/trace-columns.ts';
 import { runOrrery } from '../../support/command.ts';
-import { projects } from './project.ts';
+import { API, projects } from './project.ts';
 
 const project = projects();
 const sha = (text) => createHash('sha256').update(text).digest('hex');
@@ -87,7 +87,7 @@ function contentOf(path) {
   return [text, ...Object.values(blocks), ...details].join('\n');
 }
 
-function commandsIn(cwd) {
+function commandsIn(cwd, secrets = SECRETS) {
   const printed = [];
   const orrery = (...args) => {
     const { status, stdout, stderr } = runOrrery(args, { cwd });
@@ -98,8 +98,8 @@ function commandsIn(cwd) {
     const folder = join(cwd, 'orrery-report');
     const files = readdirSync(folder, { recursive: true }).filter((name) => name.includes('.'));
     const all = [...printed, ...more, ...files.map((name) => contentOf(join(folder, name)))].join('\n');
-    return NAMES.filter((name) =>
-      [SECRETS[name].slice(0, 8), SECRETS[name].slice(-8), btoa(`user:${SECRETS[name]}`).slice(8, 24)].some((part) =>
+    return Object.keys(secrets).filter((name) =>
+      [secrets[name].slice(0, 8), secrets[name].slice(-8), btoa(`user:${secrets[name]}`).slice(8, 24)].some((part) =>
         all.includes(part),
       ),
     );
@@ -137,3 +137,79 @@ test('a search that finds a failure shows no secret @slow', () => {
   expect([status, stdout]).toEqual([1, expect.stringContaining('[masked INTERPOLATED]')]);
   expect(leaks()).toEqual([]);
 }, 120_000);
+
+const OF_LOAD = Object.fromEntries(
+  ['bearer', 'cookie', 'header', 'query', 'password'].map((name) => [name, sha(name).slice(0, 20)]),
+);
+const HEADERS = { Authorization: `Bearer ${OF_LOAD.bearer}`, Cookie: `theme=dark; sid=${OF_LOAD.cookie}` };
+const REQUEST = { headers: { 'X-Api-Key': OF_LOAD.header }, body: { text: 'hello', password: OF_LOAD.password } };
+const PATH = `/notes?access_token=${OF_LOAD.query}`;
+
+/** It dies of the third request that has the real values, and leaks them. */
+const NOTES = `let count = 0;
+require('http').createServer(async (request, response) => {
+  const all = JSON.stringify([request.url, request.headers, await require('stream/consumers').text(request)]);
+  console.log(all);
+  if (new Set(all.match(/\\b[\\da-f]{20}\\b/g)).size === 5 && ++count === 3) throw new Error('rejected ' + all);
+  response.end(all);
+}).listen(3000);`;
+
+const scenarioWith = (load) => `import { defineScenario, holds } from 'orrery';
+import { httpLoad, machines } from 'orrery/programs';
+export default defineScenario({
+  name: 'notes', question: 'Does it survive?', duration: '20s', expect: holds(),
+  build: ({ world }) => machines(world, {
+    api: { main: 'server.js' },
+    users: httpLoad({ url: 'http://api:3000', users: 1, think: '1s', headers: ${JSON.stringify(HEADERS)}, ${load} }),
+  }),
+});`;
+
+const STEPS = [{ request: `POST ${PATH}`, ...REQUEST }];
+const LOAD = { users: 1, think: '1s', headers: HEADERS, steps: STEPS };
+
+test.each([
+  ['steps', 'compose.yaml', `${API}x-orrery: ${JSON.stringify({ duration: '45s', load: LOAD })}`],
+  [
+    'generated requests',
+    'notes.orrery.mjs',
+    scenarioWith(`requests: () => (${JSON.stringify({ path: PATH, ...REQUEST })})`),
+  ],
+])(
+  'the credentials of %s in %s are sent, and appear in no output @slow',
+  (_, file, text) => {
+    const { orrery, leaks } = commandsIn(project({ [file]: text, 'server.js': NOTES }), OF_LOAD);
+    const reporters = ['list', 'html', 'json=orrery-report/run.json', 'junit=orrery-report/junit.xml'];
+    expect(orrery('run', file, ...reporters.flatMap((one) => ['-r', one])).status).toBe(1);
+    expect(orrery('replay', 'last', '--json').status).toBe(0);
+    expect(orrery('logs', 'last').stdout).toMatch(/theme=dark.*hello/);
+    expect(leaks()).toEqual([]);
+  },
+  120_000,
+);
+
+test('the repro of an experiment restores the credentials of its steps @slow', () => {
+  const cwd = project();
+  cpSync('test/released/0.6.0/stored/jars', cwd, { recursive: true });
+  // The name is a fragment of the password, and the PIN is a number.
+  const body = { metal: 'copper', password: OF_LOAD.password, name: OF_LOAD.password.slice(0, 14), pin: 730_519 };
+  const compose = readFileSync(join(cwd, 'compose.yaml'), 'utf8');
+  writeFileSync(join(cwd, 'compose.yaml'), compose.replace('{ metal: copper }', JSON.stringify(body)));
+  const { orrery, leaks } = commandsIn(cwd, { password: OF_LOAD.password, pin: '730519' });
+  const { status, stdout } = orrery(...'search compose.yaml --seed 1 --schedules 0 --jobs 1 --json'.split(' '));
+  expect([status, JSON.stringify(JSON.parse(stdout).findings[0].repro)]).toEqual([
+    1,
+    expect.stringContaining('[masked '),
+  ]);
+  const repro = readdirSync(join(cwd, 'orrery-report'), { recursive: true }).find((name) =>
+    name.endsWith('.repro.json'),
+  );
+  expect(orrery('replay', join('orrery-report', repro)).status).toBe(0);
+  expect(leaks()).toEqual([]);
+}, 120_000);
+
+test('the error about invalid steps shows no credential @slow', () => {
+  const cwd = project({ 'compose.yaml': `${API}x-orrery: ${JSON.stringify({ load: { steps: REQUEST } })}` });
+  const { status, stderr } = runOrrery(['run', 'compose.yaml'], { cwd });
+  expect([status, stderr]).toEqual([2, expect.stringContaining('[masked password]')]);
+  expect(stderr).not.toContain(OF_LOAD.header);
+});
