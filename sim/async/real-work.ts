@@ -76,6 +76,7 @@ export class RealWork {
     if (HARMLESS.has(type) || 'runInAsyncScope' in resource) return;
     if (type === 'Timeout' || type === 'Immediate') this.adopt(resource, type === 'Timeout');
     else if (type === 'ZLIB') deferWrites(resource as ZlibStream, (cost, done) => onPool(loop, cost, done));
+    else if (type === 'WORKER') Reflect.set(resource, 'startThread', () => refuseThread(loop));
     else this.started.push({ type, resource, site: this.host.site() });
   }
 
@@ -108,6 +109,11 @@ export class RealWork {
     if (isTimeout) timer.refresh = () => (own.refresh(), timer);
     this.adopted.add(timer);
   }
+}
+
+/** Node starts the thread at the end of the constructor, which the caller has saved before the run. */
+function refuseThread(loop: NodeLoop): never {
+  throw loop.rejectIo(THREAD);
 }
 
 function onPool(loop: NodeLoop, cost: number, done: () => void): void {

@@ -36,6 +36,7 @@ const { unlinkSync, truncateSync, symlinkSync } = fs;
 const { unlink, rm, writeFile } = fs.promises;
 const rename = promisify(fs.rename);
 const savedSpawn = spawnSync;
+const { Worker } = threads;
 
 test.each([
   ['unlink', (file) => unlink(file)],
@@ -55,6 +56,7 @@ test.each([
   ['execSync', (file) => execSync(`rm ${file}`)],
   ['a saved spawnSync', (file) => savedSpawn('rm', [file])],
   ['a worker', (file) => new threads.Worker(`require('fs').rmSync(${JSON.stringify(file)})`, { eval: true })],
+  ['a saved Worker', (file) => new Worker(`require('fs').rmSync(${JSON.stringify(file)})`, { eval: true })],
   ['a server', (file) => createServer().listen(`${file}.socket`)],
 ])('%s is refused, and changes no file', async (_, act) => {
   const folder = newFolder({ log: 'data' });
