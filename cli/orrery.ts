@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { VERSION } from '../sim/run/version.ts';
 import { ScriptLoader } from './boot/script-loader.ts';
 import { workloadOf } from './boot/workload.ts';
-import { hasNodeFlags, isDebugged } from './host/run-thread.ts';
+import { hasNodeFlags } from './host/run-thread.ts';
+import { isDebugged } from './host/debugger.ts';
 import { tuneFor, useCompileCache } from './host/v8-settings.ts';
 import type * as Entry from './run-command.ts';
 

@@ -153,7 +153,7 @@ function assertObjectPasses(scenario: Scenario, settings: Settings): void {
       from,
       out,
       profile: profile === undefined ? undefined : [profile].flat(),
-      param: Object.entries(params).map(([name, value]) => `${name}=${value}`),
+      params: Object.fromEntries(Object.entries(params).map(([name, value]) => [name, String(value)])),
     },
     (path) => `assertHolds(scenario, { from: ${JSON.stringify(withSlashes(path))} })`,
   );

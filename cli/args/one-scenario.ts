@@ -1,7 +1,8 @@
 /** Loads the scenario of a command that takes exactly one. */
 import { ConfigError } from '../../sim/index.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
-import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
+import { resolveScenarios } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 
 export async function oneScenario(word: string): Promise<LoadedScenario> {
   const loaded = await resolveScenarios([word]);

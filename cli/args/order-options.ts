@@ -1,13 +1,8 @@
 /** The options of `orrery search --order`. */
 import type { Argv } from 'yargs';
 import { flag, stringOption, numberOption } from './shared-options.ts';
-import type { ExhaustiveOptions, OrderRules, PctOptions, RandomOrderOptions } from '../../sim/index.ts';
-
-/** The strategy that an order search uses to choose the next event. */
-export type StrategyChoice =
-  | { readonly kind: 'random'; readonly options: RandomOrderOptions }
-  | { readonly kind: 'pct'; readonly options: PctOptions }
-  | { readonly kind: 'exhaustive'; readonly options: ExhaustiveOptions };
+import type { OrderRules } from '../../sim/index.ts';
+import type { StrategyChoice } from '../html/file-names.ts';
 
 export interface OrderArguments {
   readonly order?: StrategyChoice['kind'] | undefined;

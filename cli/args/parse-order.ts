@@ -1,7 +1,7 @@
 /** Parses the options of `orrery search --order` into a strategy and its bounds. */
 import { ConfigError, orderRules, parseDuration, type OrderOptions, type OrderRules } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import type { StrategyChoice } from './order-options.ts';
+import type { StrategyChoice } from '../html/file-names.ts';
 import type { OrderArguments } from './order-options.ts';
 import { requireInteger } from './parse-values.ts';
 

@@ -1,7 +1,7 @@
 /** The options of `orrery search` and `orrery merge`. */
 import type { Argv } from 'yargs';
 import { PROFILES } from '../../sim/faults/nemesis/profiles.ts';
-import { SEARCH_STRATEGIES, type SearchStrategy } from '../../sim/search/strategies/strategy.ts';
+import { SEARCH_STRATEGIES } from '../../sim/search/strategies/strategy.ts';
 import {
   flag,
   jobsOption,
@@ -11,9 +11,10 @@ import {
   repeatable,
   stringOption,
   timeoutOption,
-  type PageKind,
 } from './shared-options.ts';
+import type { PageKind } from '../html/write-reports.ts';
 import { orderOptions, type OrderArguments } from './order-options.ts';
+import type { PlanArguments } from '../search/coordinator/plan-search.ts';
 
 export const PROFILE_NAMES = Object.keys(PROFILES);
 
@@ -33,32 +34,18 @@ const REPORTER = {
   defaultDescription: 'list, and github in GitHub Actions',
 };
 
-export interface SearchArguments extends OrderArguments {
+export interface SearchArguments extends PlanArguments, OrderArguments {
   readonly scenario: string;
-  readonly seed?: string | undefined;
-  readonly schedules?: number | undefined;
-  readonly time?: string | undefined;
-  readonly jobs?: number | undefined;
   readonly fleet: boolean;
   /** It is absent for a command that cannot resume. */
   readonly resume?: boolean | undefined;
-  readonly bail: boolean;
-  /** Whether known findings are accepted. They are if it is absent. */
-  readonly known?: boolean;
   readonly strict?: boolean;
-  readonly profile?: readonly string[] | undefined;
-  readonly strategy?: SearchStrategy | undefined;
   readonly from?: readonly string[] | undefined;
   readonly reporter?: readonly string[] | undefined;
   readonly param?: readonly string[] | undefined;
-  readonly shard: string;
   readonly out: string;
   readonly pages?: PageKind | undefined;
   readonly json: boolean;
-  readonly checkDeterminism: boolean;
-  readonly shrink: boolean;
-  readonly budget?: number | undefined;
-  readonly futures: number;
   readonly timeout: string;
 }
 

@@ -1,4 +1,5 @@
 /** Options that several commands share. */
+import type { PageKind } from '../html/write-reports.ts';
 import type { ArgumentsCamelCase, Argv, Options } from 'yargs';
 
 /** The parsed values of the options that a function declares. */
@@ -33,11 +34,6 @@ export const PARAM = {
 export const FAULTS = stringOption(
   'Fault schedule that replaces the scenario’s faults: a JSON file, or an inline JSON array',
 );
-
-/**
- * The content of a run's HTML report: the recorded trace, or only the inputs from which the browser repeats the run.
- */
-export type PageKind = 'recorded' | 'seed' | 'quick';
 
 export const PAGES = {
   choices: ['recorded', 'seed', 'quick'] as const satisfies readonly PageKind[],

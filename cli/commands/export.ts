@@ -10,7 +10,7 @@ import type { ExportArguments } from '../args/export-options.ts';
 import { parseWindow, parseWallTime, seedFrom } from '../args/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import { execute } from '../run/run-threads.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import type { ExportPlan } from '../run/export-run.ts';
 
 /** The last year of `--start`. */

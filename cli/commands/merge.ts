@@ -9,7 +9,7 @@ import { resultsOf, withExperiments } from '../../sim/search/results/experiment-
 import { wantedKey } from '../../sim/search/results/findings.ts';
 import { Exit, type ExitCode } from '../host/exit-codes.ts';
 import { readJson } from '../host/files.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import { sourceFor } from '../load/source-fields.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';

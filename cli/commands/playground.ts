@@ -13,7 +13,7 @@ import type { Call } from './registry.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
-import { isYamlFile } from '../load/yaml-designs.ts';
+import { isYamlFile } from '../load/loaded-scenario.ts';
 import { readNamed, renderWorkbench } from '../html/workbench.ts';
 
 type PlaygroundArguments = ArgumentsOf<typeof playgroundOptions>;

@@ -12,7 +12,7 @@ import { readRepro, reproPath } from '../load/read-repro.ts';
 import { chosenReporters, folderOf, reportAll, reportEntry, documentOnStdout } from '../run/reporters.ts';
 import { debugReplay, failureTime } from '../run/debug-replay.ts';
 import { messageOf } from '../host/error-location.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import { execute } from '../run/run-threads.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';

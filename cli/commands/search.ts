@@ -14,8 +14,7 @@ import { checkWritable } from '../host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { sourceFor } from '../load/source-fields.ts';
-import type { DeterminismReport } from '../search/base/double-run.ts';
-import { settingOf, type KeptFinding } from '../search/base/search-task.ts';
+import { settingOf } from '../search/base/search-task.ts';
 import { checkSample } from '../search/coordinator/determinism-guard.ts';
 import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
@@ -23,10 +22,11 @@ import { withoutAccepted } from '../load/accepted-callbacks.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
 import { deliverSearch, searchReporters, type Outputs } from '../search/output/report-search.ts';
-import { nameIn, withRepros, type SearchFile } from '../search/files/search-file.ts';
+import { nameIn, withRepros, type SearchFile, type DeterminismReport } from '../search/files/search-file.ts';
 import { readCheckpoint, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
 import { earlyReporter } from '../search/output/early-report.ts';
-import { codeOf, type Code } from '../search/base/code-digest.ts';
+import { codeOf } from '../search/base/code-digest.ts';
+import type { Code } from '../search/files/shard-record.ts';
 import { identifyCode } from '../search/coordinator/identify-code.ts';
 import { knownFileText } from '../../reports/search/known-texts.ts';
 import {
@@ -39,11 +39,12 @@ import {
   searchName,
   skipsExperiments,
 } from '../search/coordinator/plan-search.ts';
-import { readSavedRepros, rejectOtherSources } from '../search/files/saved-repros.ts';
+import { readSavedRepros } from '../search/files/saved-repros.ts';
 import { MAX_WARNINGS } from '../search/worker/run-observer.ts';
-import { runsPrograms, shareOf, type SearchPlan } from '../search/base/search-plan.ts';
+import { shareOf, type SearchPlan } from '../search/base/search-plan.ts';
+import { runsPrograms } from '../load/loaded-scenario.ts';
 import { SearchRun, type Observer } from '../search/coordinator/search-run.ts';
-import { ResultFiles, runCommand } from '../search/files/result-files.ts';
+import { ResultFiles, runCommand, type KeptFinding } from '../search/files/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { SearchPool } from '../search/coordinator/search-pool.ts';
 import { rejectOrderOptions } from '../args/parse-order.ts';
@@ -52,6 +53,7 @@ import { searchEventOrders } from './search-orders.ts';
 import { parseWallTime } from '../args/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
+import type { PlanWithWorkers } from '../search/base/workers.ts';
 
 type Arguments = SearchArguments & Pick<Outputs, 'reporters'>;
 
@@ -88,7 +90,7 @@ export async function searchScenario(
     const isBuilt = one.bundle !== undefined && (await first.build(limit));
     const scenario = isBuilt && runsPrograms(one) ? asValidated(one.scenario) : one.scenario;
     const loaded = { one: { ...one, scenario }, params, limit };
-    const from = args.from && readSavedRepros(args, scenario, given, terminal);
+    const from = args.from && readSavedRepros(args, scenario, given, terminal.err);
     const plan = from ? planAround(from, args, loaded) : planOf(args, loaded);
     if (skipsExperiments(args) && canExperiment(scenario, params))
       terminal.err('experiments (races, partial writes, stale caches) are skipped with --profile or --strategy');
@@ -107,7 +109,18 @@ export async function searchScenario(
   }
 }
 
-async function searchFaults(given: SearchPlan, args: Arguments, terminal: Terminal): Promise<ExitCode> {
+/** @throws Exit if an option would choose other schedules, or distribute them. */
+function rejectOtherSources({ order, profile, strategy, shard, fleet, resume }: SearchArguments): void {
+  const given = { order, profile, strategy, shard: shard !== '1/1', fleet, resume };
+  const [name] = Object.entries(given).find(([, value]) => value) ?? [];
+  if (name !== undefined)
+    throw new Exit(
+      ExitCode.usage,
+      `--${name} cannot be combined with --from, which is a short search on one machine with the repros' faults`,
+    );
+}
+
+async function searchFaults(given: PlanWithWorkers, args: Arguments, terminal: Terminal): Promise<ExitCode> {
   checkWritable(args.out, '--out');
   const path = join(args.out, fileName(given));
   const earlier = args.resume ? readCheckpoint(`${path}.checkpoint`, given) : undefined;
@@ -119,7 +132,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
   const code = args.fleet || local.shard.of > 1 ? await identifyCode(local.one, local, local.limit) : undefined;
   const fleet =
     args.fleet && code ? await fleetFor({ ...local, code }, `${path}.fleet`, args.jobs, terminal) : undefined;
-  const plan = { ...local, code, workersFor: fleet?.workersFor ?? local.workersFor };
+  const plan = { ...local, code, workersFor: fleet?.workersFor ?? given.workersFor };
   const files = new ResultFiles(`${path}.search.json`, plan.one);
   Object.assign(files.reports, earlier?.reports);
   const soFar = (): SearchFile => fileOf(search, plan, args.out, { isOver: false });

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileListIn, fileListWith } from '../../project/compose/file-list.ts';
 import { withSlashes } from '../../programs/os/base/host-paths.ts';
-import { readText } from '../host/files.ts';
 import { PROJECT_FILES } from '../host/project-files.ts';
+import { isComposeFile } from '../load/loaded-scenario.ts';
 
 /** In the order in which Compose looks for them. */
 export const COMPOSE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
@@ -15,15 +15,6 @@ const STEMS = ['compose', 'docker-compose'];
 export const composeFileIn = (folder: string): string | undefined =>
   fileListIn(withSlashes(folder), PROJECT_FILES)?.paths[0] ??
   COMPOSE_NAMES.map((name) => join(folder, name)).find((path) => existsSync(path));
-
-/** A design has components. Any other YAML file counts if it has the name or the keys of a Compose file. */
-export function isComposeFile(path: string): boolean {
-  if (!/\.ya?ml$/i.test(path) || !existsSync(path)) return false;
-  const text = readText(path, 'scenario file');
-  if (/^["']?(?:components|parts)["']?\s*:/m.test(text)) return false;
-  if (/^(?:docker-)?compose\b/i.test(basename(path)) || /^["']?(?:x-orrery|include)["']?\s*:/m.test(text)) return true;
-  return /\bservices["']?\s*:/.test(text) && /\b(?:image|build|extends)["']?\s*:/.test(text);
-}
 
 /**
  * Returns the files of a project, given any one of them: those of `COMPOSE_FILE` if it lists the file, or else

@@ -3,7 +3,7 @@
  * a program can load further files after a fault, and a file can change during a search.
  */
 import { changedUses, conflictingUses, sharedWith, type Uses } from '../load/uses.ts';
-import type { Observed } from '../search/base/search-task.ts';
+import type { Observed } from '../search/worker/run-observer.ts';
 import type { FleetTask } from './messages.ts';
 
 export class CodeVerifier {

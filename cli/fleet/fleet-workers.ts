@@ -13,10 +13,10 @@ import {
   type Experimented,
   type InvestigationListener,
   type Investigation,
-  type Observed,
   type Schedules,
   type SearchSetting,
 } from '../search/base/search-task.ts';
+import type { Observed } from '../search/worker/run-observer.ts';
 import type { InvestigationRequest } from '../../sim/search/tasks.ts';
 import { LostWorker, type TimeoutSource } from '../host/watchdog.ts';
 import type { Workers } from '../search/base/workers.ts';

@@ -32,7 +32,7 @@ import type {
   SearchSetting,
 } from '../search/base/search-task.ts';
 import type { InvestigationRequest } from '../../sim/search/tasks.ts';
-import type { Code } from '../search/base/code-digest.ts';
+import type { Code } from '../search/files/shard-record.ts';
 import { experimentSchema, sequencesSchema } from '../../sim/run/sequences-schema.ts';
 
 /** Returns the name of a search's task queue. */

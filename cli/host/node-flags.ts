@@ -5,7 +5,8 @@
 import { Worker } from 'node:worker_threads';
 import { NODE_FLAGS } from '../../programs/node/realm/node-flags.ts';
 import { runningLoader } from '../boot/running-loader.ts';
-import { hasNodeFlags, inspector, isDebugged } from './run-thread.ts';
+import { hasNodeFlags } from './run-thread.ts';
+import { inspector, isDebugged } from './debugger.ts';
 
 let restarts = false;
 

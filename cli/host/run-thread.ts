@@ -2,7 +2,6 @@
  * Creates the worker threads that execute runs. The first one can start before the command line is parsed, so that it
  * loads the simulator while the main thread does.
  */
-import type * as Inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
@@ -20,13 +19,6 @@ const YOUNG_GENERATION = 48;
 
 /** Gives a worker the stack of Node's main thread, 984 KB, so that recursion has one limit. Node reserves 192 KB more. */
 const STACK = { stackSizeMb: (984 + 192) / 1_024 };
-
-/** Node can be built without its inspector. */
-export const inspector = (): typeof Inspector | undefined =>
-  process.features.inspector ? process.getBuiltinModule('node:inspector') : undefined;
-
-/** Whether a debugger can attach to this process. */
-export const isDebugged = (): boolean => inspector()?.url() !== undefined;
 
 /** Whether the process has been started with the flags that programs need. */
 export const hasNodeFlags = (): boolean => process.execArgv.includes('--expose-internals');

@@ -6,8 +6,8 @@
 import { fileURLToPath } from 'node:url';
 import { currentName } from '../../compat/scenario-names.ts';
 import { scenarioFile } from '../host/package-paths.ts';
-import { hasPrograms, usesAsyncNodes } from '../load/entry-points.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import { usesAsyncNodes } from '../load/entry-points.ts';
+import { type LoadedScenario, hasPrograms } from '../load/loaded-scenario.ts';
 import { bundleForPages, type PageScenario } from './scenario-bundle.ts';
 import { singleModule } from '../load/single-scenario.ts';
 

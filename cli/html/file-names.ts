@@ -7,8 +7,10 @@ import {
   type FaultSchedule,
   type OrderRules,
   type RunResult,
+  type ExhaustiveOptions,
+  type PctOptions,
+  type RandomOrderOptions,
 } from '../../sim/internal.ts';
-import type { StrategyChoice } from '../args/order-options.ts';
 
 /** Makes a seed safe to use in a file name. */
 export const safeFileName = (seed: string): string => seed.replace(/[^A-Za-z0-9._-]+/g, '_').slice(0, 40);
@@ -47,6 +49,12 @@ export function nameOfSearch(
     ...(params.length === 0 ? [] : [safeFileName(params.join('-')), digest(changed)]),
   ].join('-');
 }
+
+/** The strategy that an order search uses to choose the next event. */
+export type StrategyChoice =
+  | { readonly kind: 'random'; readonly options: RandomOrderOptions }
+  | { readonly kind: 'pct'; readonly options: PctOptions }
+  | { readonly kind: 'exhaustive'; readonly options: ExhaustiveOptions };
 
 /** The settings that determine which orders are searched and which checks are evaluated. */
 export interface SearchedOrders {

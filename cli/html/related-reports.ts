@@ -5,7 +5,7 @@ import type { Scenario } from '../../sim/index.ts';
 import type { HtmlOptions } from '../../reports/index.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import { plainName } from './file-names.ts';
 
 /** The file names of the reports that a command is going to write, by scenario. */

@@ -41,10 +41,9 @@ import {
   type SearchEntry,
 } from '../../reports/index.ts';
 import { isBroken } from '../../reports/model/entry.ts';
-import type { PageKind } from '../args/shared-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import { hasPrograms } from '../../explain/base/programs.ts';
 import {
   recordingOf,
@@ -58,6 +57,11 @@ import { nameOfRun } from './file-names.ts';
 import { type PlannedReports, relatedReports } from './related-reports.ts';
 import { sourceFor } from '../load/source-fields.ts';
 import { divergenceText } from '../../explain/reruns/divergence.ts';
+
+/**
+ * The content of a run's HTML report: the recorded trace, or only the inputs from which the browser repeats the run.
+ */
+export type PageKind = 'recorded' | 'seed' | 'quick';
 
 function assetsIn(folder: string): PageAssets {
   const text = (name: string): string => readFileSync(join(folder, name), 'utf8');

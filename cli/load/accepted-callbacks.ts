@@ -4,7 +4,7 @@
  */
 import { ConfigError, type Scenario, type World } from '../../sim/internal.ts';
 import { findKnownFile } from './known-path.ts';
-import type { LoadedScenario } from './load-scenario.ts';
+import type { LoadedScenario } from './loaded-scenario.ts';
 
 type Entry = readonly [scenario: string, subject: string];
 

@@ -1,7 +1,7 @@
 /** Formats commands that repeat a run, ready to paste into a shell. */
 import { byName, durationText, type Scenario } from '../../sim/index.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
-import type { LoadedScenario } from './load-scenario.ts';
+import type { LoadedScenario } from './loaded-scenario.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 /** Returns the argument that selects this scenario from the current folder. */

@@ -60,9 +60,6 @@ const PROGRAMS = ENTRY_POINTS.find(({ name }) => name === 'orrery/programs') as 
 /** A placeholder for the scenario file's folder, so that a bundle has the same digest in any folder. */
 const FOLDER = 'orrery-folder:';
 
-/** Returns whether a scenario's bundle imports orrery/programs. */
-export const hasPrograms = (bundle: string): boolean => bundle.includes(PROGRAMS.url);
-
 /** Returns whether a scenario's bundle uses async nodes. */
 export const usesAsyncNodes = (bundle: string): boolean => /\basyncNodes\b/.test(bundle);
 

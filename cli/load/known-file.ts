@@ -13,7 +13,7 @@ import {
 } from '../../sim/search/known/known-finding.ts';
 import { selectKnown } from '../../sim/search/known/select.ts';
 import { readText } from '../host/files.ts';
-import type { LoadedScenario } from './load-scenario.ts';
+import type { LoadedScenario } from './loaded-scenario.ts';
 import { findKnownFile } from './known-path.ts';
 
 interface KnownFile {

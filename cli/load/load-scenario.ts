@@ -16,8 +16,6 @@ import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
 import { watchLastingState } from '../../sim/run/lasting-state.ts';
 import type { ActorWarning } from '../../sim/world/actor-warning.ts';
-import type { ScenarioPlan } from '../../compose/base/model.ts';
-import { isComposeFile } from '../compose/files.ts';
 import { accepting, withAcceptedComment, withoutAcceptedComment } from './accepted-callbacks.ts';
 import { bundler } from './bundler.ts';
 import { classicFile } from './classic-designs.ts';
@@ -27,47 +25,17 @@ import { isMissingFunction, nodeModulesPlugin, withModuleAdvice } from './node-m
 import { wasmPlugin } from './wasm-plugin.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
-import { inPackage, scenarioFile } from '../host/package-paths.ts';
-import {
-  ENTRY_POINTS,
-  hasPrograms,
-  inFolder,
-  entryPointPlugin,
-  withEntryNames,
-  withRunningEngine,
-} from './entry-points.ts';
+import { scenarioFile, inPackage } from '../host/package-paths.ts';
+import { ENTRY_POINTS, inFolder, entryPointPlugin, withEntryNames, withRunningEngine } from './entry-points.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';
-import { yamlDesignPlugin, isYamlFile, readDesign } from './yaml-designs.ts';
+import { yamlDesignPlugin, readDesign } from './yaml-designs.ts';
+import { isYamlFile, isComposeFile, hasPrograms, type LoadedScenario } from './loaded-scenario.ts';
 import { withSimulatedHost } from './loading-host.ts';
 import { singleScenario } from './single-scenario.ts';
 import { terminalOf } from '../host/terminal.ts';
 import { unusedFlows, withWarnings } from './unused-flows.ts';
-
-export interface LoadedScenario {
-  readonly scenario: Scenario;
-  /** The absolute path of the user's file. It is absent for a bundled scenario. */
-  readonly file?: string;
-  /** The path as the user typed it. */
-  readonly given?: string;
-  /** The names of the file's scenarios, if it has several. Commands then refer to one as `file#name`. */
-  readonly namesInFile?: readonly string[];
-  /** The digest of the bundled code and of the data files that it read when it was loaded. It is the same in any folder. */
-  readonly code?: string;
-  /** The bundled code. Other threads load this, so that they do not see later edits of the file. */
-  readonly bundle?: string;
-  /** The absolute paths of the bundle's source files, and of the data files that it read when it was loaded. */
-  readonly inputs?: readonly string[];
-  /** The scenario's script for HTML reports (html/engine.ts). It is only set if reports are written. */
-  readonly pageScript?: string;
-  /** The mapping of the services, if the file is a Compose file. */
-  readonly compose?: ScenarioPlan;
-}
-
-/** Returns whether a scenario is a YAML design. */
-export const isDesign = ({ file, compose }: LoadedScenario): boolean =>
-  file !== undefined && compose === undefined && isYamlFile(file);
 
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 

@@ -13,11 +13,10 @@ import {
   parseFileArgument,
   resolveScenarios,
   withProjectScenarios,
-  type LoadedScenario,
 } from './load-scenario.ts';
-import { isComposeFile } from '../compose/files.ts';
+import { type LoadedScenario, isYamlFile, isComposeFile } from './loaded-scenario.ts';
 import { isNewNotice } from '../host/node-flags.ts';
-import { isYamlFile, readDesign } from './yaml-designs.ts';
+import { readDesign } from './yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { pathFrom, withSlashes } from '../../programs/os/base/host-paths.ts';
 import type { ReproSource } from '../../sim/index.ts';
-import type { LoadedScenario } from './load-scenario.ts';
+import type { LoadedScenario } from './loaded-scenario.ts';
 
 /** Returns the source fields to store in a file in `folder`. They are empty for a bundled scenario. */
 export function sourceFor({ file, given, code }: LoadedScenario, folder: string): ReproSource {

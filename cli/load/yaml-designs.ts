@@ -11,8 +11,7 @@ import { readText } from '../host/files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { classicFile } from './classic-designs.ts';
 import { designJson } from './design-bundle.ts';
-
-export const isYamlFile = (path: string): boolean => ['.yaml', '.yml'].includes(extname(path).toLowerCase());
+import { isYamlFile } from './loaded-scenario.ts';
 
 /** Resolves the argument of a command that takes only designs: a YAML file, or the name of a classic design. */
 export function designFile(word: string): string {

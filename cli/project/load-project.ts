@@ -1,6 +1,7 @@
 /** Loads the scenarios of a project. */
 import { relative } from 'node:path';
-import { loadFile, type LoadedScenario } from '../load/load-scenario.ts';
+import { loadFile } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import type { Project } from './project.ts';
 
 export interface Loaded {

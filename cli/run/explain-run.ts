@@ -1,10 +1,8 @@
-/** Explains a run of a loaded scenario, whose code must not reach the host. */
+/** Explains a run of a loaded scenario. */
 import { explain, type ExplainOptions, type Explanation } from '../../explain/index.ts';
 import type { RunResult } from '../../sim/index.ts';
-import { isComposeFile } from '../compose/files.ts';
-import { withHostGuard } from '../host/host-guard.ts';
-import { isDebugged } from '../host/run-thread.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import { isDebugged } from '../host/debugger.ts';
+import { type LoadedScenario, isComposeFile } from '../load/loaded-scenario.ts';
 
 export function explainRun(
   result: RunResult,
@@ -13,5 +11,5 @@ export function explainRun(
 ): Explanation {
   const isCompose = result.experiment !== undefined && isComposeFile(file);
   // Under a debugger, further runs would hit its breakpoints with other faults.
-  return withHostGuard(() => explain(result, scenario, { isCompose, mayRerun: !isDebugged(), ...options }));
+  return explain(result, scenario, { isCompose, mayRerun: !isDebugged(), ...options });
 }

@@ -4,13 +4,13 @@ import { findDivergence } from '../../explain/reruns/divergence.ts';
 import { lacksSteps } from '../../explain/reruns/recorded-steps.ts';
 import type { RunEntry } from '../../reports/index.ts';
 import type { RunResult } from '../../sim/index.ts';
-import type { PageKind } from '../args/shared-options.ts';
+import type { PageKind } from '../html/write-reports.ts';
 import { messageOf } from '../host/error-location.ts';
 import { isUsageError } from '../host/files.ts';
 import type { JobContext } from '../host/job-context.ts';
-import { isDebugged } from '../host/run-thread.ts';
+import { isDebugged } from '../host/debugger.ts';
 import type * as Pages from '../html/write-reports.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 
 export interface ReportPlan {
   /** The folder for HTML reports. If undefined, none are written. */

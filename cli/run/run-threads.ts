@@ -2,11 +2,12 @@
 import { printable } from '../../explain/base/printable.ts';
 import { SimulationError, ConfigError } from '../../sim/index.ts';
 import { writeAtomically } from '../host/files.ts';
-import { isDebugged, runThread } from '../host/run-thread.ts';
+import { runThread } from '../host/run-thread.ts';
+import { isDebugged } from '../host/debugger.ts';
 import { TaskQueue } from '../host/task-queue.ts';
 import { LostWorker } from '../host/watchdog.ts';
 import { WatchedThread } from '../host/watched-thread.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import type { Write } from './run-one.ts';
 import {
   perform,

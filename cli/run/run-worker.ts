@@ -3,7 +3,8 @@
  * thread instead of writing them. That keeps them in scenario order, and an interrupt leaves no partial file.
  */
 import { workerData } from 'node:worker_threads';
-import { loadBundle, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
+import { loadBundle, resolveScenarios } from '../load/load-scenario.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import type { Write } from './run-one.ts';
 import { postNote, serve, watched } from '../host/run-activity.ts';
 import { SimulationError, ConfigError } from '../../sim/index.ts';

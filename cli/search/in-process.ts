@@ -17,25 +17,26 @@ import { subjectOf } from '../../sim/search/results/tally.ts';
 import { investigateFailure, runSchedule } from '../../sim/search/tasks.ts';
 import { hasPrograms } from '../../sim/search/trials/shrink-budget.ts';
 import { withHostWrappers } from '../../sim/world/host-calls.ts';
-import { parseParamArguments } from '../args/parse-params.ts';
-import type { SearchArguments } from '../args/search-options.ts';
 import { checkWritable } from '../host/files.ts';
 import { writeSearch } from '../html/write-reports.ts';
 import { changedParams } from '../load/command-text.ts';
 import { acceptedWarnings } from '../load/known-file.ts';
 import type { SearchPlan } from './base/search-plan.ts';
-import { knownSetting, type KeptFinding } from './base/search-task.ts';
-import { planAround, planOf, searchName } from './coordinator/plan-search.ts';
-import { ResultFiles } from './files/result-files.ts';
+import { planAround, planOf, searchName, type PlanArguments } from './coordinator/plan-search.ts';
+import { ResultFiles, type KeptFinding } from './files/result-files.ts';
 import { readSavedRepros } from './files/saved-repros.ts';
 import type { SearchFile } from './files/search-file.ts';
 import { withPage } from './output/finding-report.ts';
 import { RunObserver } from './worker/run-observer.ts';
 
-export type InProcessArguments = Pick<
-  SearchArguments,
-  'seed' | 'schedules' | 'time' | 'profile' | 'strategy' | 'param' | 'from' | 'out'
->;
+export interface InProcessArguments extends Pick<
+  PlanArguments,
+  'seed' | 'schedules' | 'time' | 'profile' | 'strategy'
+> {
+  readonly params: Readonly<Record<string, string>>;
+  readonly from?: readonly string[] | undefined;
+  readonly out: string;
+}
 
 const FIXED = { shard: '1/1', jobs: 1, bail: true, known: true, checkDeterminism: false, shrink: true, futures: 0 };
 
@@ -89,7 +90,7 @@ export function searchInProcess(
 }
 
 function planFor(scenario: Scenario, args: InProcessArguments): SearchPlan {
-  const given = parseParamArguments(args.param ?? []);
+  const given = args.params;
   const loaded = { one: { scenario }, params: readParams(scenario.params, given), limit: Infinity };
   if (hasPrograms(topologyOf(scenario, loaded.params)))
     throw new ConfigError(
@@ -99,14 +100,18 @@ function planFor(scenario: Scenario, args: InProcessArguments): SearchPlan {
     );
   const all = { ...FIXED, ...args };
   if (args.from === undefined) return planOf(all, loaded);
-  return planAround(readSavedRepros(args, scenario, given, { err: () => undefined }), all, loaded);
+  return planAround(
+    readSavedRepros(args, scenario, given, () => undefined),
+    all,
+    loaded,
+  );
 }
 
 function drive(plan: SearchPlan, observer: RunObserver): SearchSummary {
   const { one, seed, params, profiles, strategy, minimiseRuns, futures, time = Infinity } = plan;
-  const { known } = knownSetting(plan.known);
+  const known = plan.known?.entries ?? [];
   const scenario = withWorld(
-    preferringNew(one.scenario, () => known ?? []),
+    preferringNew(one.scenario, () => known),
     (world) => observer.follow(world),
   );
   const repros = plan.from?.map(({ repro }) => repro);

@@ -7,23 +7,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { installedVersion } from '../../host/installed-version.ts';
 import { inPackage } from '../../host/package-paths.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
-import { changedUses, type Uses } from '../../load/uses.ts';
+import type { LoadedScenario } from '../../load/loaded-scenario.ts';
+import { changedUses } from '../../load/uses.ts';
 import { pathFrom } from '../../../programs/os/base/host-paths.ts';
-
-export interface Code {
-  /** The digest of the user's file and its imports, or '' for a bundled scenario. */
-  readonly scenario: string;
-  readonly engine: string;
-  /** The digest of the lock file, or of the installed versions. */
-  readonly packages: string;
-  /** The major version of V8. The wording of JavaScript errors differs between major versions. */
-  readonly v8: string;
-  /** The digests of the files that `scenario` covers. They only serve to name a difference. */
-  readonly sources?: Uses | undefined;
-  /** The files and versions that the run without faults uses. Absent if that run did not end. */
-  readonly baseline?: Uses | undefined;
-}
+import type { Code } from '../files/shard-record.ts';
 
 const PARTS = {
   engine: 'build of orrery',

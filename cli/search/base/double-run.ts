@@ -34,10 +34,3 @@ function compare(reused: Recording, fresh: Recording): Divergence | undefined {
 }
 
 const errorOf = (recording: Recording): string => ('error' in recording ? recording.error : 'none');
-
-export interface DeterminismReport {
-  readonly checked: number;
-  readonly diverged: readonly { readonly index: number; readonly divergence: Divergence }[];
-  /** The host APIs that the scenario's programs accessed, with source locations. It is absent if there were none. */
-  readonly reached?: readonly string[];
-}

@@ -1,10 +1,7 @@
 /** The settings of one fault search. */
 import type { NemesisProfile, Repro, SearchStrategy } from '../../../sim/index.ts';
-import { hasPrograms } from '../../load/entry-points.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
-import type { Code } from './code-digest.ts';
-import type { SearchSetting } from './search-task.ts';
-import type { Workers } from './workers.ts';
+import type { LoadedScenario } from '../../load/loaded-scenario.ts';
+import type { Code } from '../files/shard-record.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import type { CoordinatorOptions } from '../../../sim/search/coordinator.ts';
 import type { InvestigationBudget } from '../../../sim/search/trials/shrink-budget.ts';
@@ -18,8 +15,6 @@ export interface Shard {
 /** Returns the number of a search's schedules that belong to the shard. */
 export const shareOf = ({ number, of }: Shard, schedules: number): number =>
   Math.max(0, Math.ceil((schedules - (number - 1)) / of));
-
-export const runsPrograms = ({ bundle = '' }: Pick<LoadedScenario, 'bundle'>): boolean => hasPrograms(bundle);
 
 export interface SavedRepro {
   readonly path: string;
@@ -55,11 +50,6 @@ export interface SearchPlan extends Pick<CoordinatorOptions, 'bail' | 'stopsEarl
   readonly hasExperiments?: boolean;
   /** Identifies the code, if the search is a shard or uses a fleet. */
   readonly code?: Code | undefined;
-  /**
-   * Creates the workers.
-   * @defaultValue `jobs` local threads.
-   */
-  readonly workersFor?: ((setting: SearchSetting) => Workers) | undefined;
 }
 
 /** Returns the milliseconds that remain for experiments and schedules, or undefined without a time limit. */

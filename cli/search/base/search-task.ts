@@ -1,5 +1,4 @@
 /** The messages between the main thread and the search workers. They are plain data, so that they can cross threads. */
-import type { Warning } from '../../../sim/base/warning.ts';
 import type {
   Finding,
   OrderRules,
@@ -11,23 +10,19 @@ import type {
   SearchStrategy,
 } from '../../../sim/index.ts';
 import type { Input } from '../../../programs/setup/inputs.ts';
-import type { PageKind } from '../../args/shared-options.ts';
 import type { FirstRun } from '../../compose/next-step.ts';
-import {
-  proofName,
-  type ExperimentOutcome,
-  type ExperimentRequest,
-} from '../../../sim/search/results/experiment-log.ts';
+import type { ExperimentOutcome, ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
 import { identityOf, type FindingIdentity, type KnownSummary } from '../../../sim/search/known/known-finding.ts';
 import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
-import type { Wanted } from '../../../sim/search/results/findings.ts';
 import type { Investigated } from '../../../sim/search/results/investigate.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import type { RunCounts } from '../../../sim/search/trials/run-counter.ts';
-import type { StrategyChoice } from '../../args/order-options.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
-import type { Uses } from '../../load/uses.ts';
+import type { StrategyChoice } from '../../html/file-names.ts';
+import type { LoadedScenario } from '../../load/loaded-scenario.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
+import type { KeptFinding } from '../files/result-files.ts';
+import type { ReportTarget } from '../output/finding-report.ts';
+import type { Observed } from '../worker/run-observer.ts';
 
 /** A fault schedule, in the format that `parseSchedule` reads. */
 export type ScheduleJson = SearchOutcome['schedule'];
@@ -112,15 +107,6 @@ export interface Batch {
   readonly again?: boolean;
 }
 
-/** A failure of a schedule, or one that an experiment has proven. */
-export type Failure = Wanted & Pick<Finding, 'experiment'>;
-
-/** Returns the name of a failure's run, which its files carry. */
-export const runNameOf = ({ index, experiment }: Failure): string =>
-  experiment === undefined ? String(index) : proofName(experiment);
-
-export const failureKey = (failure: Failure): string => `${runNameOf(failure)} ${failure.property}`;
-
 /** News from an investigation in progress. */
 export interface InvestigationNote {
   /** The smallest example so far. */
@@ -133,13 +119,6 @@ export interface InvestigationListener {
   /** Whether the failure is reported before it is shrunk. */
   readonly isReported: boolean;
   readonly note: (note: InvestigationNote) => void;
-}
-
-/** What the runs of a task have shown besides their verdicts. Empty fields are absent. */
-export interface Observed {
-  readonly uses?: Uses;
-  /** The warnings about the scenario's set-up, such as unknown host names. */
-  readonly warnings?: readonly Warning[];
 }
 
 export interface Schedules extends Observed {
@@ -214,22 +193,3 @@ export type Baseline = Observed & {
   /** Whether the time limit has ended the exploration early. */
   readonly isCutShort?: boolean;
 };
-
-export interface ReportTarget {
-  readonly folder: string;
-  /** The URL of the search's report. */
-  readonly index: string;
-  readonly one: LoadedScenario;
-  /** If it is undefined, the size of the run decides. */
-  readonly kind: PageKind | undefined;
-}
-
-export interface KeptFinding {
-  readonly finding: Finding;
-  /** The base name of the finding's files. */
-  readonly base: string;
-  readonly replayCommand: string;
-  readonly retestCommand?: string | undefined;
-  /** For a YAML design, the command that tries changes under the faults of the finding. */
-  readonly remediesCommand?: string | undefined;
-}

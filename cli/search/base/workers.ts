@@ -4,9 +4,10 @@
  */
 import type { ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
 import type { Repeated } from './double-run.ts';
-import type { Experimented, InvestigationListener, Investigation, Schedules } from './search-task.ts';
+import type { Experimented, InvestigationListener, Investigation, Schedules, SearchSetting } from './search-task.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import type { TimeoutSource } from '../../host/watchdog.ts';
+import type { SearchPlan } from './search-plan.ts';
 
 /** The target size of one batch. */
 export interface BatchSize {
@@ -44,4 +45,12 @@ export interface Workers {
   propagateStop(): void;
   /** Terminates the workers, even if they are busy. */
   end(): Promise<void>;
+}
+
+export interface PlanWithWorkers extends SearchPlan {
+  /**
+   * Creates the workers.
+   * @defaultValue `jobs` local threads.
+   */
+  readonly workersFor?: ((setting: SearchSetting) => Workers) | undefined;
 }

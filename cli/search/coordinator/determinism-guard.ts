@@ -3,7 +3,8 @@
  * event by event.
  */
 import type { Divergence } from '../../../sim/index.ts';
-import type { DeterminismReport, Repeated } from '../base/double-run.ts';
+import type { Repeated } from '../base/double-run.ts';
+import type { DeterminismReport } from '../files/search-file.ts';
 import { NO_DIGEST, type SearchRun } from './search-run.ts';
 
 /** The maximum sample size. The sample includes the last schedule, which ran in the most heavily used worker. */

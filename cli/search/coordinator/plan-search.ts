@@ -7,31 +7,32 @@ import {
   profileNamed,
   type NemesisProfile,
   type Scenario,
+  type SearchStrategy,
 } from '../../../sim/index.ts';
 import { defaultBudget } from '../../../sim/search/trials/shrink-budget.ts';
 import { minimiseRunsFrom, requireInteger, seedFrom, timeFrom } from '../../args/parse-values.ts';
-import type { SearchArguments } from '../../args/search-options.ts';
-import { runsPrograms, shareOf, type SavedRepro, type SearchPlan, type Shard } from '../base/search-plan.ts';
+import { shareOf, type SavedRepro, type SearchPlan, type Shard } from '../base/search-plan.ts';
+import { runsPrograms } from '../../load/loaded-scenario.ts';
 import { nameOfSearch } from '../../html/file-names.ts';
 import { changedParams } from '../../load/command-text.ts';
 import { readKnownFindings } from '../../load/known-file.ts';
 
-export type PlanArguments = Pick<
-  SearchArguments,
-  | 'seed'
-  | 'schedules'
-  | 'time'
-  | 'profile'
-  | 'strategy'
-  | 'shard'
-  | 'jobs'
-  | 'bail'
-  | 'known'
-  | 'checkDeterminism'
-  | 'shrink'
-  | 'budget'
-  | 'futures'
->;
+export interface PlanArguments {
+  readonly seed?: string | undefined;
+  readonly schedules?: number | undefined;
+  readonly time?: string | undefined;
+  readonly jobs?: number | undefined;
+  readonly bail: boolean;
+  readonly profile?: readonly string[] | undefined;
+  readonly strategy?: SearchStrategy | undefined;
+  readonly shard: string;
+  readonly checkDeterminism: boolean;
+  readonly shrink: boolean;
+  readonly budget?: number | undefined;
+  readonly futures: number;
+  /** Whether known findings are accepted. They are if it is absent. */
+  readonly known?: boolean;
+}
 
 export const DEFAULT_SCHEDULES = 1_000;
 /** The default time limit of a search of programs, which suits a pull request. */

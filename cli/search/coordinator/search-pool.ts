@@ -6,22 +6,22 @@ import { startProgramsThread, startThread } from '../../host/run-thread.ts';
 import { WatchedThread } from '../../host/watched-thread.ts';
 import { disableHelperThreads } from '../../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from '../base/double-run.ts';
-import { runsPrograms } from '../base/search-plan.ts';
-import {
-  runNameOf,
-  type Experimented,
-  type InvestigationListener,
-  type Investigation,
-  type Baseline,
-  type OrderResult,
-  type OrderRequest,
-  type Recording,
-  type ReportRequest,
-  type WorkerError,
-  type Schedules,
-  type SearchSetting,
-  type SearchTask,
+import { runsPrograms } from '../../load/loaded-scenario.ts';
+import type {
+  Experimented,
+  InvestigationListener,
+  Investigation,
+  Baseline,
+  OrderResult,
+  OrderRequest,
+  Recording,
+  ReportRequest,
+  WorkerError,
+  Schedules,
+  SearchSetting,
+  SearchTask,
 } from '../base/search-task.ts';
+import { runNameOf } from '../files/result-files.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import { LostWorker, type TimeoutSource } from '../../host/watchdog.ts';
 import type { Workers } from '../base/workers.ts';

@@ -17,7 +17,7 @@ import { SearchPool } from './search-pool.ts';
 import { failuresIn, groupFailures, type ShardRecord } from '../files/shard-record.ts';
 import { knownSetting, settingOf, Stop, type SearchSetting } from '../base/search-task.ts';
 import { LostWorker } from '../../host/watchdog.ts';
-import type { Workers } from '../base/workers.ts';
+import type { Workers, PlanWithWorkers } from '../base/workers.ts';
 
 export interface Observer extends ExperimentObserver, InvestigationObserver {
   /** Called when a schedule has killed or hung its worker. */
@@ -86,7 +86,7 @@ export class SearchRun implements Interruptible {
   });
 
   /** @throws ConfigError if the parameters or other settings are invalid for the scenario. */
-  constructor(plan: SearchPlan, observer: Observer) {
+  constructor(plan: PlanWithWorkers, observer: Observer) {
     const { scenario } = plan.one;
     const { seed, params, profiles, strategy, shard } = plan;
     this.plan = plan;

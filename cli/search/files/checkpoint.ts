@@ -11,12 +11,12 @@ import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { readJson, writeAtomically } from '../../host/files.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import { conflictingUses } from '../../load/uses.ts';
-import { codeOf, differences, differencesText, type Code } from '../base/code-digest.ts';
+import { codeOf, differences, differencesText } from '../base/code-digest.ts';
 import type { ResultFiles } from './result-files.ts';
 import { parseSearchFile, type SearchFile } from './search-file.ts';
 import type { SearchPlan } from '../base/search-plan.ts';
 import { count, evidence, runsByPurpose } from '../base/search-schema.ts';
-import type { ShardRecord } from './shard-record.ts';
+import type { ShardRecord, Code } from './shard-record.ts';
 import type { Workers } from '../base/workers.ts';
 
 export interface SearchState {

@@ -18,9 +18,29 @@ import {
 } from '../../load/command-text.ts';
 import { quoted } from '../../../sim/base/shell-quote.ts';
 import { writeAtomically } from '../../host/files.ts';
-import { isDesign, type LoadedScenario } from '../../load/load-scenario.ts';
+import { isDesign, type LoadedScenario } from '../../load/loaded-scenario.ts';
 import { nameIn, type SearchFile } from './search-file.ts';
-import { failureKey, runNameOf, type Failure, type KeptFinding } from '../base/search-task.ts';
+import { proofName } from '../../../sim/search/results/experiment-log.ts';
+import type { Wanted } from '../../../sim/search/results/findings.ts';
+
+/** A failure of a schedule, or one that an experiment has proven. */
+export type Failure = Wanted & Pick<Finding, 'experiment'>;
+
+/** Returns the name of a failure's run, which its files carry. */
+export const runNameOf = ({ index, experiment }: Failure): string =>
+  experiment === undefined ? String(index) : proofName(experiment);
+
+export const failureKey = (failure: Failure): string => `${runNameOf(failure)} ${failure.property}`;
+
+export interface KeptFinding {
+  readonly finding: Finding;
+  /** The base name of the finding's files. */
+  readonly base: string;
+  readonly replayCommand: string;
+  readonly retestCommand?: string | undefined;
+  /** For a YAML design, the command that tries changes under the faults of the finding. */
+  readonly remediesCommand?: string | undefined;
+}
 
 export class ResultFiles {
   /** The path of the search file. The other files go in the same folder. */

@@ -15,26 +15,12 @@ import {
   type Repro,
   type Scenario,
 } from '../../../sim/index.ts';
-import type { SearchArguments } from '../../args/search-options.ts';
-import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { readText } from '../../host/files.ts';
-import type { Terminal } from '../../host/terminal.ts';
 import { changedParams } from '../../load/command-text.ts';
 import { readRepro, reproPath } from '../../load/read-repro.ts';
 import type { SavedRepro } from '../base/search-plan.ts';
 
 type Note = (line: string) => void;
-
-/** @throws Exit if an option would choose other schedules, or distribute them. */
-export function rejectOtherSources({ order, profile, strategy, shard, fleet, resume }: SearchArguments): void {
-  const given = { order, profile, strategy, shard: shard !== '1/1', fleet, resume };
-  const [name] = Object.entries(given).find(([, value]) => value) ?? [];
-  if (name !== undefined)
-    throw new Exit(
-      ExitCode.usage,
-      `--${name} cannot be combined with --from, which is a short search on one machine with the repros' faults`,
-    );
-}
 
 /** A damaged repro must be an error, so this does not parse the file. Search files and results are skipped. */
 function looksLikeRepro(path: string): boolean {
@@ -107,12 +93,12 @@ function adapted({ path, repro }: SavedRepro, scenario: Scenario, given: Repro['
  * @throws ConfigError if a file is no repro of a failure, or does not fit the scenario.
  */
 export function readSavedRepros(
-  { from = [], out }: Pick<SearchArguments, 'from' | 'out'>,
+  { from = [], out }: { readonly from?: readonly string[] | undefined; readonly out: string },
   scenario: Scenario,
   given: Repro['params'],
-  { err }: Pick<Terminal, 'err'>,
+  notify: Note,
 ): readonly SavedRepro[] {
-  const note: Note = (line) => err(printable(line));
+  const note: Note = (line) => notify(printable(line));
   const all = from.flatMap((word) => reprosAt(reproPath(word, out), scenario.name, note));
   const saved = all.map((one) => adapted(one, scenario, given, note));
   for (const { path, repro } of saved) {

@@ -8,12 +8,12 @@ import {
   type Finding,
   type Repro,
   type SearchSummary,
+  type Divergence,
 } from '../../../sim/index.ts';
 import { recordOf } from '../../../sim/base/record-schema.ts';
 import { SEARCH_STRATEGIES } from '../../../sim/search/strategies/strategy.ts';
 import { safeFileName } from '../../html/file-names.ts';
 import { movedSource } from '../../load/source-fields.ts';
-import type { DeterminismReport } from '../base/double-run.ts';
 import {
   count,
   coverage,
@@ -45,6 +45,13 @@ export interface SearchFile extends SearchSummary {
   readonly determinism?: DeterminismReport;
   /** The data for merging, kept until all shards are merged. Files from version 0.1.0 do not have it. */
   readonly record?: ShardRecord;
+}
+
+export interface DeterminismReport {
+  readonly checked: number;
+  readonly diverged: readonly { readonly index: number; readonly divergence: Divergence }[];
+  /** The host APIs that the scenario's programs accessed, with source locations. It is absent if there were none. */
+  readonly reached?: readonly string[];
 }
 
 interface Part {

@@ -8,10 +8,24 @@ import { recordOf } from '../../../sim/base/record-schema.ts';
 import { joinedLogs, type ExperimentLog } from '../../../sim/search/results/experiment-log.ts';
 import type { Examined, FailedSchedule } from '../../../sim/search/results/findings.ts';
 import type { Uses } from '../../load/uses.ts';
-import type { Code } from '../base/code-digest.ts';
 import { code, count, experimentOutcome, finding, runsByPurpose, stage, uses } from '../base/search-schema.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import { sequencesSchema } from '../../../sim/run/sequences-schema.ts';
+
+/** The digests of the code that determines a run. */
+export interface Code {
+  /** The digest of the user's file and its imports, or '' for a bundled scenario. */
+  readonly scenario: string;
+  readonly engine: string;
+  /** The digest of the lock file, or of the installed versions. */
+  readonly packages: string;
+  /** The major version of V8. The wording of JavaScript errors differs between major versions. */
+  readonly v8: string;
+  /** The digests of the files that `scenario` covers. They only serve to name a difference. */
+  readonly sources?: Uses | undefined;
+  /** The files and versions that the run without faults uses. Absent if that run did not end. */
+  readonly baseline?: Uses | undefined;
+}
 
 export interface ShardRecord {
   /** The search's configured number of runs for shrinking one failure. */

@@ -12,14 +12,21 @@ import type { FindingEntry } from '../../../reports/index.ts';
 import { dockerTexts } from '../../../reports/views/docker-terms.ts';
 import { regressionOf, type ScenarioFormat } from '../../../reports/search/regression-text.ts';
 import { evidenceLines } from '../../../reports/evidence/text.ts';
-import { isComposeFile } from '../../compose/files.ts';
 import { explainRun } from '../../run/explain-run.ts';
 import { keptRecording, recordedReplay } from '../../run/recordings.ts';
 import { unrecorded } from '../../../explain/reruns/repeat-run.ts';
-import { repeatForPage, writeRunReport } from '../../html/write-reports.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
-import type { KeptFinding, ReportTarget } from '../base/search-task.ts';
-import { runsPrograms } from '../base/search-plan.ts';
+import { repeatForPage, writeRunReport, type PageKind } from '../../html/write-reports.ts';
+import { type LoadedScenario, isComposeFile, runsPrograms } from '../../load/loaded-scenario.ts';
+import type { KeptFinding } from '../files/result-files.ts';
+
+export interface ReportTarget {
+  readonly folder: string;
+  /** The URL of the search's report. */
+  readonly index: string;
+  readonly one: LoadedScenario;
+  /** If it is undefined, the size of the run decides. */
+  readonly kind: PageKind | undefined;
+}
 
 export const formatOf = ({ file = '' }: Partial<LoadedScenario> = {}): ScenarioFormat =>
   isComposeFile(file) ? { isCompose: true } : { isDesign: /\.ya?ml$/i.test(file) };

@@ -7,14 +7,13 @@ import { replay, type OrderFinding } from '../../../sim/index.ts';
 import type { OrderEntry, OrderFindingEntry } from '../../../reports/index.ts';
 import { replayCommandFor } from '../../load/command-text.ts';
 import { writeAtomically } from '../../host/files.ts';
-import type { PageKind } from '../../args/shared-options.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
-import { writeOrders, writeRunReport } from '../../html/write-reports.ts';
+import type { LoadedScenario } from '../../load/loaded-scenario.ts';
+import { writeOrders, writeRunReport, type PageKind } from '../../html/write-reports.ts';
 import { explainRun } from '../../run/explain-run.ts';
-import type { ReportTarget } from '../base/search-task.ts';
 import type { OrderFile } from '../files/order-file.ts';
-import { missingReport } from './finding-report.ts';
+import { missingReport, type ReportTarget } from './finding-report.ts';
 import type { Caveats } from './publish.ts';
+import { withHostGuard } from '../../host/host-guard.ts';
 
 /** `path` is the result file. The other files go in the same folder. */
 export function publishOrders(
@@ -49,7 +48,7 @@ function publishFinding(
   writeAtomically(join(folder, 'last.repro.json'), text);
   const replayCommand = replayCommandFor(path);
   try {
-    const { result } = explainRun(replay(one.scenario, repro).result, one);
+    const { result } = withHostGuard(() => explainRun(replay(one.scenario, repro).result, one));
     const page = writeRunReport(folder, one, { result, replayCommand }, { name, index, kind });
     return { finding, replayCommand, page, pagePath: join(folder, page) };
   } catch (error) {

@@ -11,15 +11,15 @@ import { countsIn } from '../../../sim/search/trials/run-counter.ts';
 import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../../reports/index.ts';
 import { commandFor } from '../../load/command-text.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
+import type { LoadedScenario } from '../../load/loaded-scenario.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import { withPageEngine } from '../../html/engine.ts';
 import { writeSearch } from '../../html/write-reports.ts';
-import type { KeptFinding, ReportTarget } from '../base/search-task.ts';
-import { formatOf, withPage } from './finding-report.ts';
+import { formatOf, withPage, type ReportTarget } from './finding-report.ts';
 import type { SearchPool } from '../coordinator/search-pool.ts';
 import type { SearchFile } from '../files/search-file.ts';
-import { runCommand, type ResultFiles } from '../files/result-files.ts';
+import { runCommand, type ResultFiles, type KeptFinding } from '../files/result-files.ts';
+import { withHostGuard } from '../../host/host-guard.ts';
 
 /** The threads that ran a search, and the wall-clock timeout of one run in milliseconds. */
 export interface WarmWorkers {
@@ -120,7 +120,7 @@ export async function publish(
       : { finding, replayCommand };
     const triggerCommands = (finding.triggers ?? []).map((trigger) => commandWith(trigger, one, file));
     findings.push({
-      ...(written ?? (await inOwnTurn(() => withPage(own, where)))),
+      ...(written ?? (await inOwnTurn(() => withHostGuard(() => withPage(own, where))))),
       ...formatOf(one),
       retestCommand,
       remediesCommand,

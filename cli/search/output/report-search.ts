@@ -7,10 +7,10 @@ import { withMismatches } from '../../../sim/search/known/mismatch.ts';
 import type { SearchEntry } from '../../../reports/index.ts';
 import { parseReporter } from '../../args/parse-reporter.ts';
 import { SEARCH_REPORTERS } from '../../args/search-options.ts';
-import type { PageKind } from '../../args/shared-options.ts';
+import type { PageKind } from '../../html/write-reports.ts';
 import { exitCodeFor, type ExitCode } from '../../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../../host/files.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
+import type { LoadedScenario } from '../../load/loaded-scenario.ts';
 import type { Terminal } from '../../host/terminal.ts';
 import {
   chosenReporters,

@@ -7,7 +7,7 @@ import { profileNamed } from '../../../sim/index.ts';
 import { Coordinator } from '../../../sim/search/coordinator.ts';
 import { strategyOf } from '../../../sim/search/results/summary.ts';
 import { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
+import type { LoadedScenario } from '../../load/loaded-scenario.ts';
 import { knownSetting, settingOf } from '../base/search-task.ts';
 import { Investigations, type Search } from '../coordinator/investigations.ts';
 import { SearchPool } from '../coordinator/search-pool.ts';

@@ -2,7 +2,7 @@
 import { versionsOf } from '../../../reports/views/versions.ts';
 import { ConfigError, VERSION } from '../../../sim/index.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
-import type { LoadedScenario } from '../../load/load-scenario.ts';
+import type { LoadedScenario } from '../../load/loaded-scenario.ts';
 import { conflictingUses, type Uses } from '../../load/uses.ts';
 import { differences, differencesText } from '../base/code-digest.ts';
 import { identifyCode } from '../coordinator/identify-code.ts';

@@ -11,7 +11,7 @@ import {
 import { messageOf } from '../../host/error-location.ts';
 import { writeAtomically } from '../../host/files.ts';
 import type { OrderResult, OrderRequest, SearchSetting } from '../base/search-task.ts';
-import type { StrategyChoice } from '../../args/order-options.ts';
+import type { StrategyChoice } from '../../html/file-names.ts';
 
 function strategyOf(choice: StrategyChoice): Strategy {
   switch (choice.kind) {

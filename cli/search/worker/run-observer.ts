@@ -2,7 +2,14 @@
 import type { Warning } from '../../../sim/base/warning.ts';
 import { setUpWarnings } from '../../../sim/check/core/set-up-problems.ts';
 import type { World } from '../../../sim/internal.ts';
-import type { Observed } from '../base/search-task.ts';
+import type { Uses } from '../../load/uses.ts';
+
+/** What the runs of a task have shown besides their verdicts. Empty fields are absent. */
+export interface Observed {
+  readonly uses?: Uses;
+  /** The warnings about the scenario's set-up, such as unknown host names. */
+  readonly warnings?: readonly Warning[];
+}
 
 export const MAX_WARNINGS = 10;
 

@@ -53,7 +53,7 @@ import {
   type SearchSetting,
   type SearchTask,
 } from '../base/search-task.ts';
-import { runsPrograms } from '../base/search-plan.ts';
+import { runsPrograms } from '../../load/loaded-scenario.ts';
 import type { Heartbeat } from '../../host/watchdog.ts';
 import { withLocatedWarnings } from './route-warnings.ts';
 import { sequencesFor } from '../../../sim/search/strategies/choose-sequences.ts';
