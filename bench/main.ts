@@ -4,7 +4,7 @@ import { growthTable } from './growth-table.ts';
 import { machine, machineText } from './machine.ts';
 import { measureApart, measureHere, RowFailure } from './measure-apart.ts';
 import { HELP, readOptions, type Options } from './options.ts';
-import { inPackage } from '../cli/host/package-paths.ts';
+import { inPackage } from '../harness/host/package-paths.ts';
 import { isMet, type Line, type Measured, type Row, type Scale } from './base/row.ts';
 import { ROWS } from './rows.ts';
 import { scheduleTable } from './schedule-table.ts';

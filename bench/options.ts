@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { isComposeFile } from '../cli/load/loaded-scenario.ts';
+import { isComposeFile } from '../harness/load/loaded-scenario.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import { ENGINE_BUNDLE, type Row } from './base/row.ts';
 import { COMMANDS } from './workloads/commands.ts';

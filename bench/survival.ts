@@ -16,7 +16,7 @@ import { Tinypool } from 'tinypool';
 import { disableHelperThreads } from '../cli/host/worker-threads.ts';
 import { ConfigError } from '../sim/index.ts';
 import { columns } from './columns.ts';
-import { inPackage } from '../cli/host/package-paths.ts';
+import { inPackage } from '../harness/host/package-paths.ts';
 import { soundDesigns, tasksOf, type SoundDesign } from './survival/designs.ts';
 import {
   isDone,

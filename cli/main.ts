@@ -8,7 +8,7 @@ import { Exit, ExitCode } from './host/exit-codes.ts';
 import { commonOptions, optionsOf, withoutHelpCache } from './args/known-options.ts';
 import { withPlainDashes } from './args/maelstrom-options.ts';
 import { rejectMisparsedOptions } from './args/misparsed-options.ts';
-import { findUp, CONFIGURATIONS } from './host/find-up.ts';
+import { findUp, CONFIGURATIONS } from '../harness/host/find-up.ts';
 import { rejectRepeatedOptions } from './args/repeated-options.ts';
 import { printError } from './host/print-error.ts';
 import { terminalOf, type Terminal } from './host/terminal.ts';

@@ -5,7 +5,7 @@ import { VERSION } from '../sim/run/version.ts';
 import { ScriptLoader } from './boot/script-loader.ts';
 import { workloadOf } from './boot/workload.ts';
 import { hasNodeFlags } from './host/run-thread.ts';
-import { isDebugged } from './host/debugger.ts';
+import { isDebugged } from '../harness/host/debugger.ts';
 import { tuneFor, useCompileCache } from './host/v8-settings.ts';
 import type * as Entry from './run-command.ts';
 

@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { searchInProcess } from '../cli/search/in-process.ts';
+import { searchInProcess } from '../harness/search/in-process.ts';
 import { searchText } from '../reports/index.ts';
 import type { Outline, ReportStatus } from '../reports/model/report.ts';
 import { searchOutline } from '../reports/search/search-outline.ts';

@@ -26,6 +26,7 @@ const FOLDERS = [
   'programs',
   'services',
   'compose',
+  'harness',
   'entries',
   'cli',
   'bench',

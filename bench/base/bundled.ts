@@ -1,6 +1,6 @@
 /** Bundles the package's TypeScript sources into standalone programs. */
 import { build, type BuildOptions } from 'esbuild';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 
 /** Returns one module with all its dependencies. `options` extend the package's compile settings. */
 export async function bundled(options: BuildOptions): Promise<string> {

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 
 export interface Usage {
   /** The elapsed time, and the CPU time of all threads, in seconds. */

@@ -1,6 +1,6 @@
 /** Loads the bugs and the search with the engine of a checkout, so that one process can compare two. */
 import { join, resolve } from 'node:path';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import type { Scenario } from '../../sim/index.ts';
 import { bundled } from '../base/bundled.ts';
 import type { firstFinding } from './first-finding.ts';

@@ -1,6 +1,6 @@
 /** Runs a member of a fleet as a child process. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 
 const BIN = inPackage('dist/cli/orrery.js');
 

@@ -1,7 +1,7 @@
 /** Bundles the search program with one source file mutated. */
 import { readFileSync } from 'node:fs';
 import { bundled } from '../base/bundled.ts';
-import { inPackage, scenarioFile } from '../../cli/host/package-paths.ts';
+import { inPackage, scenarioFile } from '../../harness/host/package-paths.ts';
 import { mutated, type Mutant } from './mutant.ts';
 
 /**

@@ -11,7 +11,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { ConfigError, oneOf, wholeNumber } from '../../sim/index.ts';
 import { loadRuns, type Runs } from './load-runs.ts';
 import type { Case } from './recording.ts';

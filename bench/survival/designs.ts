@@ -4,7 +4,7 @@ import { nemesisOf, readParams, searchSchedules, type NemesisProfile, type Scena
 import { hasStormChecks } from '../../sim/run/fault-window.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { bundled } from '../base/bundled.ts';
-import { inPackage, scenarioFile } from '../../cli/host/package-paths.ts';
+import { inPackage, scenarioFile } from '../../harness/host/package-paths.ts';
 import { REACTIVE, SEED, STORM, type Task } from './ledger.ts';
 
 export interface SoundDesign {

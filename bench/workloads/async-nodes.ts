@@ -1,5 +1,5 @@
 /** Compares one election as async nodes, as actors and as a program, and measures the memory of many schedules. */
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { asyncNodes, inOwnTurn, profileNamed, searchSchedules, type NodeFile } from '../../sim/index.ts';
 import { usageOf } from '../base/command-usage.ts';
 import type { Line, Row } from '../base/row.ts';

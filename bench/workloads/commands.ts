@@ -1,5 +1,5 @@
 /** Measures the processor time of whole commands, alone or in turns with another build, such as the previous release. */
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { sum } from '../../sim/base/collections.ts';
 import { usageOf, type Usage } from '../base/command-usage.ts';
 import type { Line, Row } from '../base/row.ts';

@@ -3,7 +3,7 @@
  * challenges. A round is a complete run with a new seed, including the start of the nodes and the checks.
  */
 import { spawnSync } from 'node:child_process';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import type { MaelstromOptions } from '../../programs/maelstrom/options.ts';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import { run } from '../../sim/index.ts';

@@ -3,7 +3,7 @@
  * run. workloads/postgres.ts starts it with the Node flags that programs need, and the argument `rounds`. It prints the
  * nanoseconds of each round.
  */
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { httpCalls, inOwnTurn, machinesIn, postgres } from '../../entries/programs.ts';
 import { defineScenario, holds, run, s, type Scenario } from '../../sim/index.ts';
 import { cpuTimeOfTree } from '../base/process-tree.ts';

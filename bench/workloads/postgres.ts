@@ -1,6 +1,6 @@
 /** Compares the CPU time of resetting PostgreSQL with that of a schedule that starts PGlite on a machine. */
 import { execFileSync } from 'node:child_process';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import { findBinaries } from '../../services/postgres/cluster/binaries.ts';
 import type { Line, Row } from '../base/row.ts';

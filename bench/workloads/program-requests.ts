@@ -6,7 +6,7 @@
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { pathToFileURL } from 'node:url';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { inOwnTurn, machinesIn } from '../../entries/programs.ts';
 import { defineScenario, holds, run, s } from '../../sim/index.ts';
 

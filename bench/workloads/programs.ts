@@ -4,7 +4,7 @@
  * pay for that.
  */
 import { execFileSync } from 'node:child_process';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import type { RequestCosts } from './program-requests.ts';
 import type { Line, Row } from '../base/row.ts';

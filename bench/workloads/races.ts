@@ -1,6 +1,6 @@
 /** Measures the rate of race experiments on a Compose project, and how their cost grows with rows that they do not touch. */
 import { execFileSync } from 'node:child_process';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import { findBinaries } from '../../services/postgres/cluster/binaries.ts';
 import type { Line, Row } from '../base/row.ts';

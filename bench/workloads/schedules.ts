@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { currentName } from '../../compat/scenario-names.ts';
 import { sum } from '../../sim/base/collections.ts';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import type * as Engine from '../../sim/index.ts';
 import type { FaultSchedule, NemesisProfile, RunResult, Scenario } from '../../sim/index.ts';
 import { ENGINE_BUNDLE, type Row, type Scale, type ScheduleLine } from '../base/row.ts';

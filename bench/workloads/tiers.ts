@@ -3,7 +3,7 @@
  * against the same system in SimPy, and its peak memory at two lengths. It also measures an ordinary design.
  */
 import { execFileSync } from 'node:child_process';
-import { inPackage } from '../../cli/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { usageOf, type Usage } from '../base/command-usage.ts';
 import { findSimPy } from '../base/peers.ts';
 import type { Line, Row } from '../base/row.ts';

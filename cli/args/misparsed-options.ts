@@ -1,7 +1,7 @@
 /** Rejects option values that yargs produces from invalid input. */
 import { ConfigError } from '../../sim/base/errors.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { checkOptionLimit } from './option-limits.ts';
+import { checkOptionLimit } from '../../harness/host/option-limits.ts';
 
 /**
  * A yargs `check`. yargs parses a non-numeric value as NaN, and `--no-seed` as `false`.

@@ -1,8 +1,8 @@
 /** Loads the scenario of a command that takes exactly one. */
 import { ConfigError } from '../../sim/index.ts';
-import { nameOnCommandLine } from '../load/command-text.ts';
+import { nameOnCommandLine } from '../../harness/load/command-text.ts';
 import { resolveScenarios } from '../load/load-scenario.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 
 export async function oneScenario(word: string): Promise<LoadedScenario> {
   const loaded = await resolveScenarios([word]);

@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { flag, stringOption, numberOption } from './shared-options.ts';
 import type { OrderRules } from '../../sim/index.ts';
-import type { StrategyChoice } from '../html/file-names.ts';
+import type { StrategyChoice } from '../../harness/pages/file-names.ts';
 
 export interface OrderArguments {
   readonly order?: StrategyChoice['kind'] | undefined;

@@ -1,7 +1,7 @@
 /** Parses `--faults`: the path of a JSON file, or inline JSON as test failure messages print it. */
 import { existsSync } from 'node:fs';
 import { ConfigError, parseSchedule, type FaultSchedule } from '../../sim/index.ts';
-import { parseJson, readText } from '../host/files.ts';
+import { parseJson, readText } from '../../harness/host/files.ts';
 
 /** @throws ConfigError if the schedule cannot be read or is invalid. */
 export function readFaults(word: string): FaultSchedule {

@@ -1,9 +1,9 @@
 /** Parses the options of `orrery search --order` into a strategy and its bounds. */
 import { ConfigError, orderRules, parseDuration, type OrderOptions, type OrderRules } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import type { StrategyChoice } from '../html/file-names.ts';
+import type { StrategyChoice } from '../../harness/pages/file-names.ts';
 import type { OrderArguments } from './order-options.ts';
-import { requireInteger } from './parse-values.ts';
+import { requireInteger } from '../../harness/host/parse-values.ts';
 
 /**
  * Returns the strategy.

@@ -12,9 +12,9 @@ import {
   stringOption,
   timeoutOption,
 } from './shared-options.ts';
-import type { PageKind } from '../html/write-reports.ts';
+import type { PageKind } from '../../harness/pages/write-reports.ts';
 import { orderOptions, type OrderArguments } from './order-options.ts';
-import type { PlanArguments } from '../search/coordinator/plan-search.ts';
+import type { PlanArguments } from '../../harness/search/plan-search.ts';
 
 export const PROFILE_NAMES = Object.keys(PROFILES);
 

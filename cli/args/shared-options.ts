@@ -1,5 +1,5 @@
 /** Options that several commands share. */
-import type { PageKind } from '../html/write-reports.ts';
+import type { PageKind } from '../../harness/pages/write-reports.ts';
 import type { ArgumentsCamelCase, Argv, Options } from 'yargs';
 
 /** The parsed values of the options that a function declares. */

@@ -3,11 +3,11 @@ import { comparisonPage, comparisonText, experimentCsv } from '../../reports/ind
 import type { ExitCode } from '../host/exit-codes.ts';
 import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
-import { pageStyle } from '../html/write-reports.ts';
+import { pageStyle } from '../../harness/pages/write-reports.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CompareArguments } from '../args/experiment-options.ts';
-import { parseWallTime } from '../args/parse-values.ts';
+import { parseWallTime } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import { commonWarnings } from '../experiment/scenario-warnings.ts';
 import { execute } from '../run/run-threads.ts';

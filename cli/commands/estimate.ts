@@ -5,7 +5,7 @@ import { dataOfYaml } from '../../models/base/yaml-data.ts';
 import { estimateText } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { experimentJson } from '../experiment/output.ts';
-import { readText } from '../host/files.ts';
+import { readText } from '../../harness/host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { EstimateArguments } from '../args/estimate-options.ts';
 

@@ -3,14 +3,14 @@ import { ConfigError } from '../../sim/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { readFaults } from '../args/parse-faults.ts';
-import { readRepro } from '../load/read-repro.ts';
+import { readRepro } from '../../harness/load/read-repro.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { ExportArguments } from '../args/export-options.ts';
-import { parseWindow, parseWallTime, seedFrom } from '../args/parse-values.ts';
+import { parseWindow, parseWallTime, seedFrom } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import { execute } from '../run/run-threads.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import type { ExportPlan } from '../run/export-run.ts';
 
 /** The last year of `--start`. */

@@ -5,7 +5,7 @@ import { goBinaryFor } from '../../programs/wasi/go/build.ts';
 import { ConfigError } from '../../sim/index.ts';
 import type { GoArguments } from '../args/go-options.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { writeAtomically } from '../host/files.ts';
+import { writeAtomically } from '../../harness/host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 export function buildGoPackage(args: GoArguments, terminal: Terminal): ExitCode {

@@ -9,9 +9,9 @@ import { ConfigError } from '../../sim/index.ts';
 import { fileListIn } from '../../project/compose/file-list.ts';
 import { withSlashes } from '../../programs/os/base/host-paths.ts';
 import { COMPOSE_NAMES } from '../compose/files.ts';
-import { decoded } from '../host/decode.ts';
+import { decoded } from '../../harness/host/decode.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { readText } from '../host/files.ts';
+import { readText } from '../../harness/host/files.ts';
 import { PROJECT_FILES, statOf } from '../host/project-files.ts';
 import type { Terminal } from '../host/terminal.ts';
 

@@ -7,7 +7,7 @@ import { withOverrides } from '../compose/files.ts';
 import { installCommands } from '../compose/needs.ts';
 import { planMask, planText, readPlan, type ComposeFlags } from '../compose/read-plan.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { checkWritable, writeAtomically } from '../host/files.ts';
+import { checkWritable, writeAtomically } from '../../harness/host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { installPlan } from '../project/init-plan.ts';

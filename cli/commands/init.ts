@@ -10,7 +10,7 @@ import { composeFileIn } from '../compose/files.ts';
 import { composeStarter, type ComposeStarter } from '../project/compose-starter.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { checkWritable, writeAtomically } from '../host/files.ts';
+import { checkWritable, writeAtomically } from '../../harness/host/files.ts';
 import { designPlan, nextCommands, scenarioPlan, type CodePlan, type Plan } from '../project/init-plan.ts';
 import { STARTER_DESIGN } from '../project/templates/design.ts';
 import { starterNode, starterScenario } from '../project/templates/scenario.ts';

@@ -2,11 +2,11 @@
 import { ConfigError, SimulationError } from '../../sim/index.ts';
 import { logLine, type LogEntry } from '../../reports/log/log-entries.ts';
 import type { logsOptions } from '../args/logs-options.ts';
-import { parseWallTime, parseWindow } from '../args/parse-values.ts';
+import { parseWallTime, parseWindow } from '../../harness/host/parse-values.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { readRepro, reproPath } from '../load/read-repro.ts';
+import { readRepro, reproPath } from '../../harness/load/read-repro.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import { execute } from '../run/run-threads.ts';
 

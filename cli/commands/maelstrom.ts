@@ -1,7 +1,7 @@
 /** `orrery maelstrom test`: writes Maelstrom's flags as a scenario file, and runs or searches that scenario. */
 import { ConfigError } from '../../sim/index.ts';
 import type { MaelstromArguments } from '../args/maelstrom-options.ts';
-import { parseWallTime, requireInteger, seedFrom } from '../args/parse-values.ts';
+import { parseWallTime, requireInteger, seedFrom } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';

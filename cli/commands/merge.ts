@@ -8,10 +8,10 @@ import { ownsBatch } from '../../sim/search/results/experiment-log.ts';
 import { resultsOf, withExperiments } from '../../sim/search/results/experiment-summary.ts';
 import { wantedKey } from '../../sim/search/results/findings.ts';
 import { Exit, type ExitCode } from '../host/exit-codes.ts';
-import { readJson } from '../host/files.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import { readJson } from '../../harness/host/files.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
-import { sourceFor } from '../load/source-fields.ts';
+import { sourceFor } from '../../harness/load/source-fields.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { investigatorFor, mergeFindings } from '../search/shards/merge-findings.ts';
 import { deliverSearch, searchReporters } from '../search/output/report-search.ts';
@@ -22,8 +22,8 @@ import {
   parseSearchFile,
   withRepros,
   type SearchFile,
-} from '../search/files/search-file.ts';
-import { ResultFiles } from '../search/files/result-files.ts';
+} from '../../harness/search/search-file.ts';
+import { ResultFiles } from '../../harness/search/result-files.ts';
 import { compareShards, compareWithLocal } from '../search/shards/shard-code.ts';
 import { isNewNotice } from '../host/node-flags.ts';
 import type { Terminal } from '../host/terminal.ts';

@@ -7,7 +7,7 @@ import type { ArgumentsOf } from '../args/shared-options.ts';
 import { parseDesign } from '../../design/parse.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { writeAtomically } from '../host/files.ts';
+import { writeAtomically } from '../../harness/host/files.ts';
 import { designFile } from '../load/yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { readNamed, renderWorkbench } from '../html/workbench.ts';

@@ -11,9 +11,9 @@ import type { GallerySection } from '../../reports/workbench/gallery.ts';
 import { CLASSICS } from '../load/classic-designs.ts';
 import type { Call } from './registry.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { checkWritable, writeAtomically } from '../host/files.ts';
-import { inPackage } from '../host/package-paths.ts';
-import { isYamlFile } from '../load/loaded-scenario.ts';
+import { checkWritable, writeAtomically } from '../../harness/host/files.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
+import { isYamlFile } from '../../harness/load/loaded-scenario.ts';
 import { readNamed, renderWorkbench } from '../html/workbench.ts';
 
 type PlaygroundArguments = ArgumentsOf<typeof playgroundOptions>;

@@ -8,20 +8,20 @@ import type { replayOptions } from '../args/run-options.ts';
 import { changeLines } from '../run/stale-repro.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withPageEngine } from '../html/engine.ts';
-import { readRepro, reproPath } from '../load/read-repro.ts';
+import { readRepro, reproPath } from '../../harness/load/read-repro.ts';
 import { chosenReporters, folderOf, reportAll, reportEntry, documentOnStdout } from '../run/reporters.ts';
 import { debugReplay, failureTime } from '../run/debug-replay.ts';
-import { messageOf } from '../host/error-location.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import { messageOf } from '../../harness/host/error-location.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { execute } from '../run/run-threads.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { parseWallTime } from '../args/parse-values.ts';
+import { parseWallTime } from '../../harness/host/parse-values.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { repetitionText, replayObstacle } from '../../reports/model/run-outline.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { exitOf } from '../host/print-error.ts';
-import { retestCommandFor } from '../load/command-text.ts';
+import { retestCommandFor } from '../../harness/load/command-text.ts';
 
 export type ReplayArguments = ArgumentsOf<typeof replayOptions>;
 

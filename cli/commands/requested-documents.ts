@@ -80,7 +80,7 @@ export class RequestedDocuments {
   async writeError(error: unknown): Promise<void> {
     if (this.#targets.length === 0) return;
     const { ERROR_FORMATS } = await import('../../reports/formats/error.ts');
-    const { writeAtomically } = await import('../host/files.ts');
+    const { writeAtomically } = await import('../../harness/host/files.ts');
     const { code, message } = exitOf(error);
     const replayCommand = ['orrery', ...this.#argv].map(quoted).join(' ');
     const entry = {

@@ -8,11 +8,11 @@ import { errorOf, isBroken, type ReportEntry, type BrokenEntry } from '../../rep
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import type { Call } from './registry.ts';
 import { Exit, ExitCode, exitCodeFor } from '../host/exit-codes.ts';
-import { plannedReports } from '../html/related-reports.ts';
-import { nameOnCommandLine } from '../load/command-text.ts';
+import { plannedReports } from '../../harness/pages/related-reports.ts';
+import { nameOnCommandLine } from '../../harness/load/command-text.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { resolveScenarios } from '../load/load-scenario.ts';
-import { isDesign, type LoadedScenario } from '../load/loaded-scenario.ts';
+import { isDesign, type LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { projectAt, type Project } from '../project/project.ts';
 import { readFaultsOrRepro } from '../run/kept-repro.ts';
@@ -31,8 +31,8 @@ import { RunFiles } from '../run/output-files.ts';
 import { type RunPlan, brokenEntry } from '../run/run-one.ts';
 import { runProgress } from '../run/progress.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { parseWallTime, requireInteger } from '../args/parse-values.ts';
-import type { PageKind } from '../html/write-reports.ts';
+import { parseWallTime, requireInteger } from '../../harness/host/parse-values.ts';
+import type { PageKind } from '../../harness/pages/write-reports.ts';
 import { sanitise } from '../host/sanitise.ts';
 import { exitOf } from '../host/print-error.ts';
 import { endProcess } from '../host/end-process.ts';
@@ -183,8 +183,10 @@ async function runLoaded(
     entries[0] = await withRemedies(loaded[0] as LoadedScenario, entries[0] as ReportEntry, settings, terminal);
   const all = [...entries, ...invalid];
   const labelled = entries.map((entry, i) => ({ ...entry, ...labelsOf(loaded[i] as LoadedScenario) }));
-  if (pages !== undefined)
-    (await import('../html/write-reports.ts')).writeSuite(pages, [...labelled, ...invalid], files.write, planned);
+  if (pages !== undefined) {
+    const { writeSuite } = await import('../../harness/pages/write-reports.ts');
+    writeSuite(pages, [...labelled, ...invalid], files.write, planned);
+  }
   reportAll(all, reporters, terminal, files.write);
   if (files.trouble !== undefined) {
     terminal.err(`orrery: ${files.trouble}`);

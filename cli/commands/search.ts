@@ -7,13 +7,13 @@ import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { durationText, ms } from '../../sim/base/time.ts';
 import { asValidated } from '../../programs/os/base/validated.ts';
 import { counted } from '../../explain/base/quantity.ts';
-import { changedParams } from '../load/command-text.ts';
+import { changedParams } from '../../harness/load/command-text.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { checkWritable } from '../host/files.ts';
+import { checkWritable } from '../../harness/host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
-import { sourceFor } from '../load/source-fields.ts';
+import { sourceFor } from '../../harness/load/source-fields.ts';
 import { settingOf } from '../search/base/search-task.ts';
 import { checkSample } from '../search/coordinator/determinism-guard.ts';
 import { handleSignals } from '../search/coordinator/interruptible.ts';
@@ -22,11 +22,11 @@ import { withoutAccepted } from '../load/accepted-callbacks.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
 import { deliverSearch, searchReporters, type Outputs } from '../search/output/report-search.ts';
-import { nameIn, withRepros, type SearchFile, type DeterminismReport } from '../search/files/search-file.ts';
+import { nameIn, withRepros, type SearchFile, type DeterminismReport } from '../../harness/search/search-file.ts';
 import { readCheckpoint, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
 import { earlyReporter } from '../search/output/early-report.ts';
 import { codeOf } from '../search/base/code-digest.ts';
-import type { Code } from '../search/files/shard-record.ts';
+import type { Code } from '../../harness/search/shard-record.ts';
 import { identifyCode } from '../search/coordinator/identify-code.ts';
 import { knownFileText } from '../../reports/search/known-texts.ts';
 import {
@@ -38,19 +38,19 @@ import {
   schedulesFrom,
   searchName,
   skipsExperiments,
-} from '../search/coordinator/plan-search.ts';
-import { readSavedRepros } from '../search/files/saved-repros.ts';
-import { MAX_WARNINGS } from '../search/worker/run-observer.ts';
-import { shareOf, type SearchPlan } from '../search/base/search-plan.ts';
-import { runsPrograms } from '../load/loaded-scenario.ts';
+} from '../../harness/search/plan-search.ts';
+import { readSavedRepros } from '../../harness/search/saved-repros.ts';
+import { MAX_WARNINGS } from '../../harness/search/run-observer.ts';
+import { shareOf, type SearchPlan } from '../../harness/search/search-plan.ts';
+import { runsPrograms } from '../../harness/load/loaded-scenario.ts';
 import { SearchRun, type Observer } from '../search/coordinator/search-run.ts';
-import { ResultFiles, runCommand, type KeptFinding } from '../search/files/result-files.ts';
+import { ResultFiles, runCommand, type KeptFinding } from '../../harness/search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { SearchPool } from '../search/coordinator/search-pool.ts';
 import { rejectOrderOptions } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
 import { searchEventOrders } from './search-orders.ts';
-import { parseWallTime } from '../args/parse-values.ts';
+import { parseWallTime } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
 import type { PlanWithWorkers } from '../search/base/workers.ts';

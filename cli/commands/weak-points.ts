@@ -16,10 +16,10 @@ import { weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/ind
 import type { ExitCode } from '../host/exit-codes.ts';
 import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
-import { pageStyle } from '../html/write-reports.ts';
+import { pageStyle } from '../../harness/pages/write-reports.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { requireInteger, parseWallTime } from '../args/parse-values.ts';
+import { requireInteger, parseWallTime } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import type { WeakPointsArguments } from '../args/weak-points-options.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';

@@ -9,10 +9,10 @@ import { openBroker } from '../fleet/broker.ts';
 import { FleetMember } from '../fleet/fleet-member.ts';
 import { Signer } from '../fleet/signature.ts';
 import { resolveScenarios } from '../load/load-scenario.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { untilSignal } from '../search/coordinator/interruptible.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { requireInteger } from '../args/parse-values.ts';
+import { requireInteger } from '../../harness/host/parse-values.ts';
 
 export type WorkerArguments = ArgumentsOf<typeof workerOptions>;
 

@@ -4,7 +4,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileListIn, fileListWith } from '../../project/compose/file-list.ts';
 import { withSlashes } from '../../programs/os/base/host-paths.ts';
 import { PROJECT_FILES } from '../host/project-files.ts';
-import { isComposeFile } from '../load/loaded-scenario.ts';
+import { isComposeFile } from '../../harness/load/loaded-scenario.ts';
 
 /** In the order in which Compose looks for them. */
 export const COMPOSE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];

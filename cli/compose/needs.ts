@@ -9,7 +9,7 @@ import { pathFrom } from '../../programs/os/base/host-paths.ts';
 import { findGo, OLDEST_MINOR } from '../../programs/wasi/go/toolchain.ts';
 import { findOptional } from '../../services/base/packages.ts';
 import { findBinaries } from '../../services/postgres/cluster/binaries.ts';
-import { findUp } from '../host/find-up.ts';
+import { findUp } from '../../harness/host/find-up.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { toolOf } from '../host/install-commands.ts';
 

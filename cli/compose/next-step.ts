@@ -15,7 +15,7 @@ import { printable } from '../../explain/base/printable.ts';
 import { exitsOf } from '../../explain/facts/program-exits.ts';
 import { s, type RunResult, type Verdict } from '../../sim/index.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
-import { findUp } from '../host/find-up.ts';
+import { findUp } from '../../harness/host/find-up.ts';
 import { installCommands } from './needs.ts';
 
 export type FirstRun = Pick<

@@ -11,7 +11,7 @@ import { withSlashes } from '../../programs/os/base/host-paths.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { PROJECT_FILES } from '../host/project-files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { readText } from '../host/files.ts';
+import { readText } from '../../harness/host/files.ts';
 import { withOverrides } from './files.ts';
 import { blockerOf } from './needs.ts';
 import { mappingLines } from './summary.ts';

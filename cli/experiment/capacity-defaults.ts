@@ -11,7 +11,7 @@ import type { CapacityArguments } from '../args/experiment-options.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { type LoadedScenario, isYamlFile } from '../load/loaded-scenario.ts';
+import { type LoadedScenario, isYamlFile } from '../../harness/load/loaded-scenario.ts';
 import { readDesign } from '../load/yaml-designs.ts';
 import { alwaysHolds, limitsOf, withSlos, type Slos } from './objectives.ts';
 

@@ -21,7 +21,7 @@ import {
 } from '../../sim/index.ts';
 import type { JobContext } from '../host/job-context.ts';
 import { simulate } from '../host/simulate.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { loadWorkerScenario, type ScenarioSource } from '../load/worker-scenario.ts';
 import { withSlos } from './objectives.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parseReporter } from '../args/parse-reporter.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { EXPERIMENT_REPORTERS as FORMATS, type OutputArguments } from '../args/experiment-options.ts';
-import { writeAtomically } from '../host/files.ts';
+import { writeAtomically } from '../../harness/host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { printable } from '../../explain/base/printable.ts';
 import type { Outline } from '../../reports/model/report.ts';

@@ -1,7 +1,7 @@
 /** The settings that `sweep`, `compare` and `capacity` share: replications, seeds and faults. */
 import type { ReplicationOptions } from '../../sim/index.ts';
 import type { ExperimentArguments } from '../args/experiment-options.ts';
-import { seedFrom } from '../args/parse-values.ts';
+import { seedFrom } from '../../harness/host/parse-values.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { readFaults } from '../args/parse-faults.ts';
 

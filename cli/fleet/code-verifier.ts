@@ -2,8 +2,8 @@
  * Verifies that a result comes from the coordinator's code. Workers compare the run without faults before they join, but
  * a program can load further files after a fault, and a file can change during a search.
  */
-import { changedUses, conflictingUses, sharedWith, type Uses } from '../load/uses.ts';
-import type { Observed } from '../search/worker/run-observer.ts';
+import { changedUses, conflictingUses, sharedWith, type Uses } from '../../harness/load/uses.ts';
+import type { Observed } from '../../harness/search/run-observer.ts';
 import type { FleetTask } from './messages.ts';
 
 export class CodeVerifier {

@@ -1,6 +1,6 @@
 /** A fleet worker. It polls for searches and joins those for which it has the same code. */
 import { dirname, join } from 'node:path';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { codeOf, differences, differencesText, engineDigest } from '../search/base/code-digest.ts';
 import { identifyCode } from '../search/coordinator/identify-code.ts';
 import type { Broker, JobPayload } from './broker.ts';

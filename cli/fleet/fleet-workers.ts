@@ -4,7 +4,7 @@
  */
 import type { ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import type { Uses } from '../load/uses.ts';
+import type { Uses } from '../../harness/load/uses.ts';
 import { differencesText } from '../search/base/code-digest.ts';
 import type { Repeated } from '../search/base/double-run.ts';
 import { SearchPool } from '../search/coordinator/search-pool.ts';
@@ -16,7 +16,7 @@ import {
   type Schedules,
   type SearchSetting,
 } from '../search/base/search-task.ts';
-import type { Observed } from '../search/worker/run-observer.ts';
+import type { Observed } from '../../harness/search/run-observer.ts';
 import type { InvestigationRequest } from '../../sim/search/tasks.ts';
 import { LostWorker, type TimeoutSource } from '../host/watchdog.ts';
 import type { Workers } from '../search/base/workers.ts';

@@ -23,7 +23,7 @@ import {
   schedule,
   stage,
   uses,
-} from '../search/base/search-schema.ts';
+} from '../../harness/search/search-schema.ts';
 import type {
   Experimented,
   Investigation,
@@ -32,7 +32,7 @@ import type {
   SearchSetting,
 } from '../search/base/search-task.ts';
 import type { InvestigationRequest } from '../../sim/search/tasks.ts';
-import type { Code } from '../search/files/shard-record.ts';
+import type { Code } from '../../harness/search/shard-record.ts';
 import { experimentSchema, sequencesSchema } from '../../sim/run/sequences-schema.ts';
 
 /** Returns the name of a search's task queue. */

@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, relative } from 'node:path';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { differences, differencesText } from '../search/base/code-digest.ts';
-import type { Code } from '../search/files/shard-record.ts';
+import type { Code } from '../../harness/search/shard-record.ts';
 import type { SearchSetting } from '../search/base/search-task.ts';
 import type { Workers } from '../search/base/workers.ts';
 import { fleetAddress } from './address.ts';

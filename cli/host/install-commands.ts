@@ -1,7 +1,7 @@
 /** Finds the package manager of a project by its lock file. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { findUp } from './find-up.ts';
+import { findUp } from '../../harness/host/find-up.ts';
 
 /** A package manager. */
 export interface Tool {

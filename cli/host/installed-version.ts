@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { inPackage } from './package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 
 /** Returns the version of a package that Orrery would import, or undefined if it is not installed. */
 export function installedVersion(name: string): string | undefined {

@@ -1,6 +1,6 @@
 /** The services that a job gets from the thread on which it runs. */
 import type { Scenario } from '../../sim/index.ts';
-import type { writeAtomically } from './files.ts';
+import type { writeAtomically } from '../../harness/host/files.ts';
 
 export interface JobContext {
   readonly write: typeof writeAtomically;

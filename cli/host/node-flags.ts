@@ -6,7 +6,7 @@ import { Worker } from 'node:worker_threads';
 import { NODE_FLAGS } from '../../programs/node/realm/node-flags.ts';
 import { runningLoader } from '../boot/running-loader.ts';
 import { hasNodeFlags } from './run-thread.ts';
-import { inspector, isDebugged } from './debugger.ts';
+import { inspector, isDebugged } from '../../harness/host/debugger.ts';
 
 let restarts = false;
 

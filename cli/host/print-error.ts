@@ -1,7 +1,7 @@
 /** Classifies and prints the error that ended a run or a command. */
 import { Chalk } from 'chalk';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
-import { messageOf } from './error-location.ts';
+import { messageOf } from '../../harness/host/error-location.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
 import { sanitise } from './sanitise.ts';
 import type { Terminal } from './terminal.ts';

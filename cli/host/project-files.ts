@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, type Stats } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Entry, Files } from '../../design/import/index.ts';
 import { decodedLeniently } from '../../programs/os/base/text-encoding.ts';
-import { unreadable } from './files.ts';
+import { unreadable } from '../../harness/host/files.ts';
 
 const MAX_BYTES = 5_000_000;
 

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { runningLoader } from '../boot/running-loader.ts';
-import { inPackage } from './package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 
 /** The `workerData` of a thread that will run a YAML design. */
 export const FOR_DESIGN = 'design';

@@ -1,7 +1,7 @@
 /** Warns when a checkout's sources have changed since the last build. It does nothing in an installed package. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { inPackage } from './package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 
 /** The sources that affect commands. Benchmarks and build scripts do not. */
 const RUNS =

@@ -2,8 +2,8 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { TextDecoding } from './decode.ts';
-import { unreadable } from './files.ts';
+import { TextDecoding } from '../../harness/host/decode.ts';
+import { unreadable } from '../../harness/host/files.ts';
 
 const PORTION = 1 << 16;
 

@@ -1,7 +1,7 @@
 /** Finds the code that a busy worker thread is executing. The inspector can interrupt even an endless loop. */
 import { once } from 'node:events';
-import { placeIn } from './error-location.ts';
-import { inspector } from './debugger.ts';
+import { placeIn } from '../../harness/host/error-location.ts';
+import { inspector } from '../../harness/host/debugger.ts';
 
 /** The key of the global symbol under which a worker has a function that returns a Sample. */
 export const SAMPLE = 'orrery.sample';

@@ -7,7 +7,7 @@ import { durationText } from '../../sim/base/time.ts';
 import { faultJson } from '../../sim/faults/core/fault-json.ts';
 import type { Fault, SearchOutcome } from '../../sim/index.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
-import { isDebugged } from './debugger.ts';
+import { isDebugged } from '../../harness/host/debugger.ts';
 
 type ScheduleJson = SearchOutcome['schedule'];
 

@@ -5,9 +5,9 @@
  */
 import { fileURLToPath } from 'node:url';
 import { currentName } from '../../compat/scenario-names.ts';
-import { scenarioFile } from '../host/package-paths.ts';
+import { scenarioFile } from '../../harness/host/package-paths.ts';
 import { usesAsyncNodes } from '../load/entry-points.ts';
-import { type LoadedScenario, hasPrograms } from '../load/loaded-scenario.ts';
+import { type LoadedScenario, hasPrograms } from '../../harness/load/loaded-scenario.ts';
 import { bundleForPages, type PageScenario } from './scenario-bundle.ts';
 import { singleModule } from '../load/single-scenario.ts';
 

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { bundler } from '../load/bundler.ts';
 import { ENTRY_POINTS } from '../load/entry-points.ts';
-import { inPackage } from '../host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 
 /** A scenario module, given by path or as code. */
 export interface PageScenario {

@@ -4,8 +4,8 @@ import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { workbenchPage, type WorkbenchOptions } from '../../reports/workbench/document.ts';
 import type { ListedDocument, NamedDocument } from '../../reports/workbench/messages.ts';
-import { readText } from '../host/files.ts';
-import { inPackage } from '../host/package-paths.ts';
+import { readText } from '../../harness/host/files.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { designName } from '../load/yaml-designs.ts';
 
 export const readNamed = (path: string): NamedDocument => ({

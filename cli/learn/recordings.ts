@@ -5,8 +5,8 @@ import { counted } from '../../sim/base/text.ts';
 import { type Recording, SpanReader, checkSpanCount } from '../../learn/read/index.ts';
 import { isUnknownFormat, mergeSpans, unknownFormat } from '../../learn/read/index.ts';
 import { ConfigError } from '../../sim/index.ts';
-import { TextDecoding } from '../host/decode.ts';
-import { unreadable } from '../host/files.ts';
+import { TextDecoding } from '../../harness/host/decode.ts';
+import { unreadable } from '../../harness/host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { bytesOf } from '../host/text-lines.ts';
 

@@ -3,8 +3,8 @@
  * the scenario's bundle, so that every thread and every machine of a search gets them.
  */
 import { ConfigError, type Scenario, type World } from '../../sim/internal.ts';
-import { findKnownFile } from './known-path.ts';
-import type { LoadedScenario } from './loaded-scenario.ts';
+import { findKnownFile } from '../../harness/load/known-path.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 
 type Entry = readonly [scenario: string, subject: string];
 
@@ -20,7 +20,7 @@ export async function withAcceptedComment(bundle: string, file: string): Promise
 }
 
 async function entriesFor(file: string): Promise<readonly Entry[]> {
-  const { readKnownFile } = await import('./known-file.ts');
+  const { readKnownFile } = await import('../../harness/load/known-file.ts');
   try {
     const all = readKnownFile(file)?.warnings ?? [];
     return all.filter(({ code, cause }) => code === 'host-async' && !cause).map((one) => [one.scenario, one.subject]);

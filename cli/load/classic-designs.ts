@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { headerOf } from '../../reports/workbench/design-header.ts';
-import { inPackage } from '../host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import type { ListedScenario } from './scenario-list.ts';
 
 export const CLASSICS = 'examples/classics';

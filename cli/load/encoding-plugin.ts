@@ -1,7 +1,7 @@
 /** Decodes a user's source files for esbuild, which assumes UTF-8. */
 import { readFileSync } from 'node:fs';
 import type { Plugin } from 'esbuild';
-import { readText } from '../host/files.ts';
+import { readText } from '../../harness/host/files.ts';
 import { withImportMeta } from './data-files.ts';
 import { isInPackages } from '../../programs/os/base/host-paths.ts';
 

@@ -9,7 +9,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { nearest } from '../../sim/internal.ts';
 import { LOADER, runningLoader } from '../boot/running-loader.ts';
-import { inPackage } from '../host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { pathFrom, withSlashes } from '../../programs/os/base/host-paths.ts';
 
 export interface EntryPoint {

@@ -25,13 +25,13 @@ import { isMissingFunction, nodeModulesPlugin, withModuleAdvice } from './node-m
 import { wasmPlugin } from './wasm-plugin.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
-import { scenarioFile, inPackage } from '../host/package-paths.ts';
+import { scenarioFile, inPackage } from '../../harness/host/package-paths.ts';
 import { ENTRY_POINTS, inFolder, entryPointPlugin, withEntryNames, withRunningEngine } from './entry-points.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';
 import { yamlDesignPlugin, readDesign } from './yaml-designs.ts';
-import { isYamlFile, isComposeFile, hasPrograms, type LoadedScenario } from './loaded-scenario.ts';
+import { isYamlFile, isComposeFile, hasPrograms, type LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { withSimulatedHost } from './loading-host.ts';
 import { singleScenario } from './single-scenario.ts';
 import { terminalOf } from '../host/terminal.ts';

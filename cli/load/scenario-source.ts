@@ -14,7 +14,7 @@ import {
   resolveScenarios,
   withProjectScenarios,
 } from './load-scenario.ts';
-import { type LoadedScenario, isYamlFile, isComposeFile } from './loaded-scenario.ts';
+import { type LoadedScenario, isYamlFile, isComposeFile } from '../../harness/load/loaded-scenario.ts';
 import { isNewNotice } from '../host/node-flags.ts';
 import { readDesign } from './yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { currentName } from '../../compat/scenario-names.ts';
 import type { Scenario } from '../../sim/index.ts';
-import { scenarioStems } from '../host/package-paths.ts';
+import { scenarioStems } from '../../harness/host/package-paths.ts';
 
 /** The folder in the build. It does not exist when running from source. */
 const FOLDER = new URL('../scenarios/single/', import.meta.url);

@@ -7,11 +7,11 @@ import { basename, dirname, extname, resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
 import type { Design, Problem } from '../../design/core/design.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
-import { readText } from '../host/files.ts';
+import { readText } from '../../harness/host/files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { classicFile } from './classic-designs.ts';
 import { designJson } from './design-bundle.ts';
-import { isYamlFile } from './loaded-scenario.ts';
+import { isYamlFile } from '../../harness/load/loaded-scenario.ts';
 
 /** Resolves the argument of a command that takes only designs: a YAML file, or the name of a classic design. */
 export function designFile(word: string): string {

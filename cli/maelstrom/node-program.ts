@@ -2,7 +2,7 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { basename, extname } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
-import { unreadable } from '../host/files.ts';
+import { unreadable } from '../../harness/host/files.ts';
 
 const SUPPORTED = 'a .js, .ts or .wasm file, or a Go package folder or .go file';
 const EXTENSIONS = ['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts', '.wasm', '.go'];

@@ -5,7 +5,7 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { textDigest } from '../../sim/internal.ts';
-import { checkWritable, writeAtomically } from '../host/files.ts';
+import { checkWritable, writeAtomically } from '../../harness/host/files.ts';
 import type { TestOptions } from './test-options.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 

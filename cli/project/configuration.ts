@@ -11,11 +11,11 @@ import {
 } from '../../sim/internal.ts';
 import { REPORTERS } from '../args/run-options.ts';
 import { PAGES } from '../args/shared-options.ts';
-import { parseWallTime, requireInteger } from '../args/parse-values.ts';
-import { readJson } from '../host/files.ts';
+import { parseWallTime, requireInteger } from '../../harness/host/parse-values.ts';
+import { readJson } from '../../harness/host/files.ts';
 import { importFile } from '../load/load-scenario.ts';
-import { checkOptionLimit } from '../args/option-limits.ts';
-import { CONFIGURATIONS } from '../host/find-up.ts';
+import { checkOptionLimit } from '../../harness/host/option-limits.ts';
+import { CONFIGURATIONS } from '../../harness/host/find-up.ts';
 
 const FIELDS: OptionFields<ProjectConfig> = {
   scenarios: true,

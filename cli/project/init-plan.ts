@@ -5,9 +5,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { quoted } from '../../sim/base/shell-quote.ts';
-import { readJson } from '../host/files.ts';
-import { inPackage } from '../host/package-paths.ts';
-import { findUp } from '../host/find-up.ts';
+import { readJson } from '../../harness/host/files.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
+import { findUp } from '../../harness/host/find-up.ts';
 import { nearestWith, toolOf, type Tool } from '../host/install-commands.ts';
 import { jestSetup } from './jest-setup.ts';
 import type { JestSetup, Runner } from './templates/test.ts';

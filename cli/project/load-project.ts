@@ -1,7 +1,7 @@
 /** Loads the scenarios of a project. */
 import { relative } from 'node:path';
 import { loadFile } from '../load/load-scenario.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import type { Project } from './project.ts';
 
 export interface Loaded {

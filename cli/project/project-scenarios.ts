@@ -2,7 +2,7 @@
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { nameOnCommandLine } from '../load/command-text.ts';
+import { nameOnCommandLine } from '../../harness/load/command-text.ts';
 import { withProjectScenarios } from '../load/load-scenario.ts';
 import type { Configuration } from './configuration.ts';
 import { loadProject, type Loaded } from './load-project.ts';

@@ -1,5 +1,5 @@
 /** Finds the user's project and its scenario files. */
-import { findUp } from '../host/find-up.ts';
+import { findUp } from '../../harness/host/find-up.ts';
 import type { Configuration } from './configuration.ts';
 import { findFiles, type Found } from './find-files.ts';
 

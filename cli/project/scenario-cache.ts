@@ -6,7 +6,7 @@ import { recompiledBy } from '../../sim/async/node-file.ts';
 import { topologyOf } from '../../sim/index.ts';
 import { usesAsyncNodes } from '../load/entry-points.ts';
 import { loadFile } from '../load/load-scenario.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 
 export interface CachedFile {
   /** The scenarios. They are the same objects as before if nothing has changed. */

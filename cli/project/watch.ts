@@ -4,7 +4,7 @@ import { dirname, relative } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { parseFileArgument, resolveScenarios } from '../load/load-scenario.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { printError } from '../host/print-error.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { FolderWatch } from './folder-watch.ts';

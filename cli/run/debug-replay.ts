@@ -9,7 +9,7 @@ import { headline } from '../../explain/facts/headline.ts';
 import { exitsOf } from '../../explain/facts/program-exits.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withHostGuard } from '../host/host-guard.ts';
-import { inspector, isDebugged } from '../host/debugger.ts';
+import { inspector, isDebugged } from '../../harness/host/debugger.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { followed } from '../../explain/reruns/followed-run.ts';
 

@@ -17,7 +17,7 @@ import { otlpParts } from '../../reports/exports/otlp-spans.ts';
 import type { ExportArguments } from '../args/export-options.ts';
 import type { JobContext } from '../host/job-context.ts';
 import { simulate } from '../host/simulate.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 
 const DOCUMENTS: Readonly<Record<Exclude<ExportArguments['format'], 'otlp'>, (result: RunResult) => string>> = {
   perfetto: chromeTrace,

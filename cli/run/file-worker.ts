@@ -3,7 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { inOwnTurn } from '../../sim/async/own-turn.ts';
 import type { FileAnswer, RunFileOptions } from '../../programs/run-file.ts';
 import { ConfigError, run } from '../../sim/index.ts';
-import { messageOf } from '../host/error-location.ts';
+import { messageOf } from '../../harness/host/error-location.ts';
 import { loadFile } from '../load/load-scenario.ts';
 
 const loading = loadFile(workerData as string);

@@ -5,8 +5,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { ConfigError, parseSchedule, type FaultSchedule, type Repro } from '../../sim/index.ts';
 import { readFaults } from '../args/parse-faults.ts';
-import { readText } from '../host/files.ts';
-import { readRepro } from '../load/read-repro.ts';
+import { readText } from '../../harness/host/files.ts';
+import { readRepro } from '../../harness/load/read-repro.ts';
 
 export interface KeptRepro {
   readonly path: string;

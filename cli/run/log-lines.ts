@@ -6,7 +6,7 @@ import { TraceReader, type TraceRow } from '../../explain/facts/trace-reader.ts'
 import { instant } from '../../explain/base/quantity.ts';
 import type { MaelstromArguments } from '../args/maelstrom-options.ts';
 import { withHostGuard } from '../host/host-guard.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 
 type Wanted = Pick<MaelstromArguments, 'logStderr' | 'logNetSend' | 'logNetRecv'>;
 

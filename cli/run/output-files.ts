@@ -3,7 +3,7 @@
  * error.
  */
 import { ConfigError } from '../../sim/index.ts';
-import { writeAtomically } from '../host/files.ts';
+import { writeAtomically } from '../../harness/host/files.ts';
 
 export class RunFiles {
   #first: string | undefined;

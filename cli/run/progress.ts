@@ -1,5 +1,5 @@
 /** The progress of `orrery run` on stderr: a live status line on a terminal, and otherwise a line every ten seconds. */
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 const QUIET_MS = 10_000;

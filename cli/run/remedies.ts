@@ -3,7 +3,7 @@ import { findRemedies } from '../../design/remedies/find-remedies.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import type { Remedies, RunResult } from '../../sim/internal.ts';
 import type { Terminal } from '../host/terminal.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { readDesign } from '../load/yaml-designs.ts';
 import type { RunPlan } from './run-one.ts';
 import { withThreads } from './run-threads.ts';

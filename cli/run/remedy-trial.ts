@@ -1,7 +1,7 @@
 /** The job that `orrery run --remedies` gives to run threads. */
 import { measure, type Figures, type Trial } from '../../design/remedies/figures.ts';
 import { simulate } from '../host/simulate.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 
 export const measureTrial = (
   { scenario }: LoadedScenario,

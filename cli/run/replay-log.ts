@@ -15,9 +15,9 @@ import { withCallLog } from '../../programs/os/base/explained.ts';
 import { violationTime } from '../../explain/facts/violation-time.ts';
 import { instant } from '../../explain/base/quantity.ts';
 import { entryText, LogReader, type LogEntry } from '../../reports/log/log-entries.ts';
-import { messageOf } from '../host/error-location.ts';
+import { messageOf } from '../../harness/host/error-location.ts';
 import { withHostGuard } from '../host/host-guard.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { withDatedLoss } from '../../explain/reruns/date-loss.ts';
 
 interface LogPlan extends Pick<TraceOptions, 'from' | 'to'> {

@@ -4,13 +4,13 @@ import { findDivergence } from '../../explain/reruns/divergence.ts';
 import { lacksSteps } from '../../explain/reruns/recorded-steps.ts';
 import type { RunEntry } from '../../reports/index.ts';
 import type { RunResult } from '../../sim/index.ts';
-import type { PageKind } from '../html/write-reports.ts';
-import { messageOf } from '../host/error-location.ts';
-import { isUsageError } from '../host/files.ts';
+import type { PageKind } from '../../harness/pages/write-reports.ts';
+import { messageOf } from '../../harness/host/error-location.ts';
+import { isUsageError } from '../../harness/host/files.ts';
 import type { JobContext } from '../host/job-context.ts';
-import { isDebugged } from '../host/debugger.ts';
-import type * as Pages from '../html/write-reports.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import { isDebugged } from '../../harness/host/debugger.ts';
+import type * as Pages from '../../harness/pages/write-reports.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 
 export interface ReportPlan {
   /** The folder for HTML reports. If undefined, none are written. */
@@ -37,7 +37,7 @@ export class ReportAttempt {
   /** Loads the code for HTML only if the plan asks for a report. */
   static async begin(one: LoadedScenario, plan: ReportPlan, context: JobContext): Promise<ReportAttempt> {
     const attempt = new ReportAttempt(one, plan, context);
-    if (plan.pages !== undefined) attempt.#pages = await import('../html/write-reports.ts');
+    if (plan.pages !== undefined) attempt.#pages = await import('../../harness/pages/write-reports.ts');
     return attempt;
   }
 

@@ -2,7 +2,7 @@
  * Bundles the report scripts of many scenarios while earlier ones run. Bundling all of them first would delay the first
  * result.
  */
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { withPageEngines } from '../html/engine.ts';
 
 /**

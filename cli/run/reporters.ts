@@ -18,7 +18,7 @@ import { entryText, summaryText, textReport, type Paint } from '../../reports/fo
 import { remedyLines } from '../../reports/summary/remedy-text.ts';
 import type { Remedies } from '../../sim/internal.ts';
 import { REPORTERS } from '../args/run-options.ts';
-import { writeAtomically } from '../host/files.ts';
+import { writeAtomically } from '../../harness/host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 export type ReporterName = (typeof REPORTERS)[number];

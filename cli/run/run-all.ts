@@ -1,10 +1,10 @@
 /** Runs a command's scenarios on one thread or several. The output is the same either way. */
 import type { ReportEntry } from '../../reports/index.ts';
 import { optimiseLightly } from '../host/v8-settings.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { runForEntry, brokenEntry, type RunPlan, type Write } from './run-one.ts';
 import { resultsInOrder, type Threads, onInterruption } from './run-threads.ts';
-import { isDebugged } from '../host/debugger.ts';
+import { isDebugged } from '../../harness/host/debugger.ts';
 import { mainModels } from '../load/single-scenario.ts';
 
 /** The time to start threads, in milliseconds. WITH_PAGE is the minimum time of a scenario with an HTML report. */

@@ -1,5 +1,5 @@
 /** The jobs of a run thread, and its messages. Plans and results are plain data, so that they can cross threads. */
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { logLines } from './log-lines.ts';
 import { replayLog } from './replay-log.ts';
 import { replayForEntry, runForEntry } from './run-one.ts';

@@ -1,13 +1,13 @@
 /** Runs the jobs of commands on watched threads, with one time limit and one response to signals. */
 import { printable } from '../../explain/base/printable.ts';
 import { SimulationError, ConfigError } from '../../sim/index.ts';
-import { writeAtomically } from '../host/files.ts';
+import { writeAtomically } from '../../harness/host/files.ts';
 import { runThread } from '../host/run-thread.ts';
-import { isDebugged } from '../host/debugger.ts';
+import { isDebugged } from '../../harness/host/debugger.ts';
 import { TaskQueue } from '../host/task-queue.ts';
 import { LostWorker } from '../host/watchdog.ts';
 import { WatchedThread } from '../host/watched-thread.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import type { Write } from './run-one.ts';
 import {
   perform,

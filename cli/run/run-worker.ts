@@ -4,11 +4,11 @@
  */
 import { workerData } from 'node:worker_threads';
 import { loadBundle, resolveScenarios } from '../load/load-scenario.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import type { Write } from './run-one.ts';
 import { postNote, serve, watched } from '../host/run-activity.ts';
 import { SimulationError, ConfigError } from '../../sim/index.ts';
-import { messageOf } from '../host/error-location.ts';
+import { messageOf } from '../../harness/host/error-location.ts';
 import { FOR_DESIGN } from '../host/run-thread.ts';
 import { loadDesignBuilder } from '../load/design-bundle.ts';
 import { describable, forgetRun, partialLines } from './partial-run.ts';

@@ -3,7 +3,7 @@ import { printable } from '../../explain/base/printable.ts';
 import { unmetPrecondition } from '../../sim/check/core/not-evaluated.ts';
 import type { Repro, RunResult } from '../../sim/index.ts';
 import { matchesRoute, type RouteSummary } from '../../sim/run/session-summary.ts';
-import { changedUses } from '../load/uses.ts';
+import { changedUses } from '../../harness/load/uses.ts';
 
 const NO_SUCH_ROUTE = [404, 405, 410, 501];
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { changedParams } from '../../cli/load/command-text.ts';
+import { changedParams } from '../../harness/load/command-text.ts';
 import { parseGridArguments } from '../../cli/args/parse-grid.ts';
 import { ConfigError, readParams } from '../../sim/index.ts';
 import { scenarioIn } from '../design/small-designs.ts';

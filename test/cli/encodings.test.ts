@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { readFaults } from '../../cli/args/parse-faults.ts';
-import { readRepro } from '../../cli/load/read-repro.ts';
+import { readRepro } from '../../harness/load/read-repro.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const folder = temporaryFolder('encodings');

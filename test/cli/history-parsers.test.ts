@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { TextDecoding } from '../../cli/host/decode.ts';
+import { TextDecoding } from '../../harness/host/decode.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { readEdn } from '../../sim/history/read/edn.ts';
 import { autoDetectingReader, HISTORY_FORMATS } from '../../sim/history/read/history-format.ts';

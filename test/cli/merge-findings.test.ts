@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { mergeFindings } from '../../cli/search/shards/merge-findings.ts';
-import { groupFailures, joinedRecords, type ShardRecord } from '../../cli/search/files/shard-record.ts';
+import { groupFailures, joinedRecords, type ShardRecord } from '../../harness/search/shard-record.ts';
 import type { Finding } from '../../sim/index.ts';
 import { NO_COVERAGE } from '../../sim/search/coverage/coverage.ts';
 import { Findings, type Examined, type FailedSchedule, type Wanted } from '../../sim/search/results/findings.ts';

@@ -1,8 +1,8 @@
 /** The argument errors, messages and file names of searches. */
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from '@jest/globals';
-import { nameOfOrders, nameOfSearch, type SearchedOrders } from '../../cli/html/file-names.ts';
-import { parseSearchFile } from '../../cli/search/files/search-file.ts';
+import { nameOfOrders, nameOfSearch, type SearchedOrders } from '../../harness/pages/file-names.ts';
+import { parseSearchFile } from '../../harness/search/search-file.ts';
 import { endedText } from '../../reports/search/finding-text.ts';
 import { crash, orderRules, schedule, type Finding } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';

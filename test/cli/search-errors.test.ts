@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import type { SearchFile } from '../../cli/search/files/search-file.ts';
+import type { SearchFile } from '../../harness/search/search-file.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { runOrrery, startOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { parseSearchFile, type SearchFile } from '../../cli/search/files/search-file.ts';
+import { parseSearchFile, type SearchFile } from '../../harness/search/search-file.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import { searchJunit } from '../../reports/search/formats.ts';
 import { SCRIPTED_EXPERIMENTS } from '../support/scripted-experiments.ts';

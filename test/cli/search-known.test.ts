@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import type { SearchFile } from '../../cli/search/files/search-file.ts';
+import type { SearchFile } from '../../harness/search/search-file.ts';
 import { acceptanceOf } from '../../reports/search/known-texts.ts';
 import { SCRIPTED_EXPERIMENTS } from '../support/scripted-experiments.ts';
 import { runOrrery } from '../support/command.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import type { SearchFile } from '../../cli/search/files/search-file.ts';
+import type { SearchFile } from '../../harness/search/search-file.ts';
 import { endedText } from '../../reports/search/finding-text.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { startOrrery } from '../support/command.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
 import { attempt } from '../support/attempt-command.ts';
-import { parseSearchFile, type SearchFile } from '../../cli/search/files/search-file.ts';
+import { parseSearchFile, type SearchFile } from '../../harness/search/search-file.ts';
 import { PROFILES, type SearchSummary } from '../../sim/index.ts';
 import { runOrrery, startOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';

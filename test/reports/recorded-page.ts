@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { withPageEngines } from '../../cli/html/engine.ts';
-import { sharedEngine } from '../../cli/html/write-reports.ts';
+import { sharedEngine } from '../../harness/pages/write-reports.ts';
 
 import { htmlReport, quickReport, seedReport } from '../../reports/index.ts';
 import { type Step, stepsOf } from '../../explain/trace/steps.ts';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { scenarioFile } from '../../cli/host/package-paths.ts';
+import { scenarioFile } from '../../harness/host/package-paths.ts';
 import { reproOf, run } from '../../sim/index.ts';
 import { allGroups } from '../../cli/load/bundled-scenarios.ts';
 import deadBackendDesigns from '../../scenarios/dead-backend.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from '@jest/globals';
 import { withPageEngine } from '../../cli/html/engine.ts';
-import { sharedEngine } from '../../cli/html/write-reports.ts';
+import { sharedEngine } from '../../harness/pages/write-reports.ts';
 import { resolveScenarios } from '../../cli/load/load-scenario.ts';
 import { scenarioFrom } from '../../cli/load/scenario-source.ts';
 import { allScenarios } from '../../cli/load/bundled-scenarios.ts';

@@ -1,6 +1,6 @@
 /** Runs every bundled scenario fully recorded, and with other seeds. */
 import { describe, expect, test } from '@jest/globals';
-import { scenarioFile } from '../../cli/host/package-paths.ts';
+import { scenarioFile } from '../../harness/host/package-paths.ts';
 import { nemesisOf, readParams, run } from '../../sim/index.ts';
 import { bundledScenarios as all } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';

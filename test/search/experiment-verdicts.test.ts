@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseKnownFile } from '../../cli/load/known-file.ts';
+import { parseKnownFile } from '../../harness/load/known-file.ts';
 import { searchJson, searchJunit, searchPage, searchText } from '../../reports/search/formats.ts';
 import { searchOutline } from '../../reports/search/search-outline.ts';
 import { NO_COVERAGE } from '../../sim/search/coverage/coverage.ts';

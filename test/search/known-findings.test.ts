@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { parseKnownFile } from '../../cli/load/known-file.ts';
+import { parseKnownFile } from '../../harness/load/known-file.ts';
 import { originText, withoutText } from '../../reports/search/finding-text.ts';
 import { searchJunit } from '../../reports/search/formats.ts';
 import { withMismatches } from '../../sim/search/known/mismatch.ts';

@@ -1,6 +1,6 @@
 /** A search summary lists the profiles and faults that the scenario excludes. */
 import { describe, expect, test } from '@jest/globals';
-import { parseSearchFile } from '../../cli/search/files/search-file.ts';
+import { parseSearchFile } from '../../harness/search/search-file.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import { excludedFaults } from '../../reports/search/restriction-texts.ts';
 import { defineScenario, holds, profileNamed, s, type NemesisLimits, type SearchSummary } from '../../sim/index.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { finding as findingSchema } from '../../cli/search/base/search-schema.ts';
+import { finding as findingSchema } from '../../harness/search/search-schema.ts';
 import { scenarioOf } from '../../design/index.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import {

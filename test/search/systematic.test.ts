@@ -1,6 +1,6 @@
 /** Systematic search, on actors. test/cli/search-systematic.validate.ts runs it on programs. */
 import { describe, expect, test } from '@jest/globals';
-import { parseSearchFile } from '../../cli/search/files/search-file.ts';
+import { parseSearchFile } from '../../harness/search/search-file.ts';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import {
   always,

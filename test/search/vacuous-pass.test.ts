@@ -1,6 +1,6 @@
 /** A pass that has tested nothing has a warning, and a meaningful one has none. */
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { parseSearchFile } from '../../cli/search/files/search-file.ts';
+import { parseSearchFile } from '../../harness/search/search-file.ts';
 import { searchText } from '../../reports/index.ts';
 import { searchOutline } from '../../reports/search/search-outline.ts';
 import {

@@ -3,7 +3,7 @@ import type { Finding, Rule } from './finding.ts';
 import { isInside } from './layers.ts';
 import type { Import, SourceModule } from './module.ts';
 
-const STRICT = ['compose/', 'cli/search/', 'explain/', 'project/'];
+const STRICT = ['compose/', 'harness/', 'cli/search/', 'explain/', 'project/'];
 
 export const cycles: Rule = (modules) => {
   const byPath = new Map(modules.map((module) => [module.path, module]));

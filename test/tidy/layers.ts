@@ -15,6 +15,7 @@ export const FOLDERS = [
   'programs',
   'services',
   'compose',
+  'harness',
   'cli',
   'entries',
   'bench',
@@ -198,13 +199,14 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/hosting/',
     'services/base/',
   ],
-  entries: [
-    'sim/index.ts',
-    'sim/check/final-state.ts',
+  entries: ['sim/index.ts', 'sim/check/final-state.ts', 'reports/', 'programs/', 'services/', 'harness/'],
+  harness: [
+    'sim/',
+    'models/base/yaml-data.ts',
+    'compat/scenario-names.ts',
+    'explain/',
     'reports/',
-    'programs/',
-    'services/',
-    'cli/search/in-process.ts',
+    'programs/os/base/',
   ],
   cli: [
     'sim/',
@@ -219,6 +221,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/',
     'services/',
     'compose/',
+    'harness/',
     'package.json',
   ],
   bench: [
@@ -234,11 +237,11 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/',
     'services/',
     'compose/',
+    'harness/',
     'entries/',
     'cli/compose/',
     'cli/load/load-scenario.ts',
     'cli/search/',
-    'cli/host/package-paths.ts',
     'cli/host/worker-threads.ts',
   ],
 };
@@ -247,6 +250,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 export const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(ANALYSES.map((folder) => [folder.slice(0, -1), ['sim/']])),
   reports: ['sim/', 'learn/predict/prediction.ts'],
+  harness: ['compose/base/model.ts'],
   'programs/os': ['sim/trace/call-log.ts'],
   'programs/node': ['sim/trace/call-log.ts'],
   'programs/call-log': ['sim/trace/call-log.ts'],
@@ -269,13 +273,13 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     'learn/',
     'programs/clients/openapi/',
     'cli/search/files/sequence-file.ts',
-    'cli/load/known-file.ts',
+    'harness/load/known-file.ts',
   ],
   '@apidevtools': ['programs/clients/openapi/'],
   'set-cookie-parser': ['programs/clients/openapi/'],
   '@eslint-community': ['programs/clients/openapi/'],
   'json-schema-faker': ['programs/clients/openapi/'],
-  valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'compose/', 'cli/', 'programs/clients/har/'],
+  valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'compose/', 'harness/', 'cli/', 'programs/clients/har/'],
   '@noble': ['reports/', 'programs/os/passwords/hash-thread.ts'],
   'hash-wasm': ['programs/os/passwords/hash-thread.ts'],
   'get-tsconfig': ['programs/'],
@@ -297,7 +301,15 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The folders that may import Node's built-in modules. */
-export const NODE_FOLDERS: readonly string[] = ['programs', 'services', 'compose', 'entries', 'cli', 'bench'];
+export const NODE_FOLDERS: readonly string[] = [
+  'programs',
+  'services',
+  'compose',
+  'harness',
+  'entries',
+  'cli',
+  'bench',
+];
 
 /** The paths in which doc-comments.ts requires doc comments. */
 export const DOCUMENTED: readonly string[] = [

@@ -11,7 +11,7 @@ const FOREIGN = [
   'cli/commands/usage-errors.ts', // yargs
   'cli/fleet/broker-errors.ts', // BullMQ
   'cli/load/node-modules.ts', // esbuild
-  'cli/search/files/search-file.ts', // valibot
+  'harness/search/search-file.ts', // valibot
   'programs/clients/har/file.ts', // V8
   'programs/clients/openapi/', // The programs under test
   'programs/wasi/host/system.ts', // V8

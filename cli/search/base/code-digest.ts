@@ -6,11 +6,11 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { installedVersion } from '../../host/installed-version.ts';
-import { inPackage } from '../../host/package-paths.ts';
-import type { LoadedScenario } from '../../load/loaded-scenario.ts';
-import { changedUses } from '../../load/uses.ts';
+import { inPackage } from '../../../harness/host/package-paths.ts';
+import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
+import { changedUses } from '../../../harness/load/uses.ts';
 import { pathFrom } from '../../../programs/os/base/host-paths.ts';
-import type { Code } from '../files/shard-record.ts';
+import type { Code } from '../../../harness/search/shard-record.ts';
 
 const PARTS = {
   engine: 'build of orrery',

@@ -17,12 +17,12 @@ import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import type { Investigated } from '../../../sim/search/results/investigate.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import type { RunCounts } from '../../../sim/search/trials/run-counter.ts';
-import type { StrategyChoice } from '../../html/file-names.ts';
-import type { LoadedScenario } from '../../load/loaded-scenario.ts';
+import type { StrategyChoice } from '../../../harness/pages/file-names.ts';
+import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
-import type { KeptFinding } from '../files/result-files.ts';
-import type { ReportTarget } from '../output/finding-report.ts';
-import type { Observed } from '../worker/run-observer.ts';
+import type { KeptFinding } from '../../../harness/search/result-files.ts';
+import type { ReportTarget } from '../../../harness/search/finding-report.ts';
+import type { Observed } from '../../../harness/search/run-observer.ts';
 
 /** A fault schedule, in the format that `parseSchedule` reads. */
 export type ScheduleJson = SearchOutcome['schedule'];

@@ -7,7 +7,7 @@ import type { Repeated } from './double-run.ts';
 import type { Experimented, InvestigationListener, Investigation, Schedules, SearchSetting } from './search-task.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import type { TimeoutSource } from '../../host/watchdog.ts';
-import type { SearchPlan } from './search-plan.ts';
+import type { SearchPlan } from '../../../harness/search/search-plan.ts';
 
 /** The target size of one batch. */
 export interface BatchSize {

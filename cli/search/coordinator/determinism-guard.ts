@@ -4,7 +4,7 @@
  */
 import type { Divergence } from '../../../sim/index.ts';
 import type { Repeated } from '../base/double-run.ts';
-import type { DeterminismReport } from '../files/search-file.ts';
+import type { DeterminismReport } from '../../../harness/search/search-file.ts';
 import { NO_DIGEST, type SearchRun } from './search-run.ts';
 
 /** The maximum sample size. The sample includes the last schedule, which ran in the most heavily used worker. */

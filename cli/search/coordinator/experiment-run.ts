@@ -17,9 +17,9 @@ import {
 import { resultsOf, type ExperimentResults } from '../../../sim/search/results/experiment-summary.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { LostWorker, TIMED_OUT } from '../../host/watchdog.ts';
-import { conflictingUses } from '../../load/uses.ts';
+import { conflictingUses } from '../../../harness/load/uses.ts';
 import { rejectChanges } from '../files/checkpoint.ts';
-import { timeLeft, type SearchPlan } from '../base/search-plan.ts';
+import { timeLeft, type SearchPlan } from '../../../harness/search/search-plan.ts';
 import { SearchPool } from './search-pool.ts';
 import type { Experimented } from '../base/search-task.ts';
 import type { Workers } from '../base/workers.ts';

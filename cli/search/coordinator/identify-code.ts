@@ -1,9 +1,9 @@
 /** Identifies the code of a search on this machine. Only a run shows which files and servers its programs use. */
 import { readsFiles } from '../../load/data-files.ts';
 import { usesAsyncNodes } from '../../load/entry-points.ts';
-import { type LoadedScenario, hasPrograms } from '../../load/loaded-scenario.ts';
+import { type LoadedScenario, hasPrograms } from '../../../harness/load/loaded-scenario.ts';
 import { codeOf } from '../base/code-digest.ts';
-import type { Code } from '../files/shard-record.ts';
+import type { Code } from '../../../harness/search/shard-record.ts';
 import { SearchPool } from './search-pool.ts';
 import { settingOf, type SearchSetting } from '../base/search-task.ts';
 import { LostWorker } from '../../host/watchdog.ts';

@@ -7,7 +7,7 @@ import { groupFindings } from '../../../sim/search/results/summary.ts';
 import type { Spaces } from '../../../sim/search/repros/neighbourhood.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { LostWorker } from '../../host/watchdog.ts';
-import type { SearchPlan } from '../base/search-plan.ts';
+import type { SearchPlan } from '../../../harness/search/search-plan.ts';
 import type { InvestigationListener, InvestigationNote, ScheduleJson } from '../base/search-task.ts';
 import type { Workers } from '../base/workers.ts';
 import { notMinimised, unshrunkFinding } from './lost-schedule.ts';

@@ -8,7 +8,7 @@ import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import type { Interruptible } from './interruptible.ts';
 import { SearchPool } from './search-pool.ts';
 import { ORDER_COUNTERS, settingOf, Stop, type OrderRequest, type OrderResult } from '../base/search-task.ts';
-import type { SearchPlan } from '../base/search-plan.ts';
+import type { SearchPlan } from '../../../harness/search/search-plan.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 
 export interface OrderPlan

@@ -6,7 +6,7 @@ import { startProgramsThread, startThread } from '../../host/run-thread.ts';
 import { WatchedThread } from '../../host/watched-thread.ts';
 import { disableHelperThreads } from '../../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from '../base/double-run.ts';
-import { runsPrograms } from '../../load/loaded-scenario.ts';
+import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
 import type {
   Experimented,
   InvestigationListener,
@@ -21,7 +21,7 @@ import type {
   SearchSetting,
   SearchTask,
 } from '../base/search-task.ts';
-import { runNameOf } from '../files/result-files.ts';
+import { runNameOf } from '../../../harness/search/result-files.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import { LostWorker, type TimeoutSource } from '../../host/watchdog.ts';
 import type { Workers } from '../base/workers.ts';

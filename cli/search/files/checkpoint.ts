@@ -8,15 +8,15 @@ import { canonicalJson, ConfigError } from '../../../sim/index.ts';
 import { recordOf } from '../../../sim/base/record-schema.ts';
 import { haveSameEntries } from '../../../sim/search/known/known-finding.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
-import { readJson, writeAtomically } from '../../host/files.ts';
+import { readJson, writeAtomically } from '../../../harness/host/files.ts';
 import { LostWorker } from '../../host/watchdog.ts';
-import { conflictingUses } from '../../load/uses.ts';
+import { conflictingUses } from '../../../harness/load/uses.ts';
 import { codeOf, differences, differencesText } from '../base/code-digest.ts';
-import type { ResultFiles } from './result-files.ts';
-import { parseSearchFile, type SearchFile } from './search-file.ts';
-import type { SearchPlan } from '../base/search-plan.ts';
-import { count, evidence, runsByPurpose } from '../base/search-schema.ts';
-import type { ShardRecord, Code } from './shard-record.ts';
+import type { ResultFiles } from '../../../harness/search/result-files.ts';
+import { parseSearchFile, type SearchFile } from '../../../harness/search/search-file.ts';
+import type { SearchPlan } from '../../../harness/search/search-plan.ts';
+import { count, evidence, runsByPurpose } from '../../../harness/search/search-schema.ts';
+import type { ShardRecord, Code } from '../../../harness/search/shard-record.ts';
 import type { Workers } from '../base/workers.ts';
 
 export interface SearchState {

@@ -4,9 +4,9 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isUnchanged, type Input } from '../../../programs/setup/inputs.ts';
 import type { Coverage } from '../../../sim/search/coverage/coverage.ts';
-import { writeAtomically } from '../../host/files.ts';
+import { writeAtomically } from '../../../harness/host/files.ts';
 import { engineDigest } from '../base/code-digest.ts';
-import type { SearchPlan } from '../base/search-plan.ts';
+import type { SearchPlan } from '../../../harness/search/search-plan.ts';
 import type { Baseline } from '../base/search-task.ts';
 
 export interface Exploration {

@@ -1,5 +1,5 @@
 import type { OrderReport } from '../../../reports/index.ts';
-import type { SearchFile } from './search-file.ts';
+import type { SearchFile } from '../../../harness/search/search-file.ts';
 
 /** The result file of an order search. */
 export interface OrderFile extends OrderReport, Pick<SearchFile, 'file' | 'given'> {

@@ -1,6 +1,6 @@
 /** Reads the warnings that a project accepts. The parser is loaded only if it has such a file. */
 import type { WarningPolicy } from '../../../sim/base/warning.ts';
-import { findKnownFile } from '../../load/known-path.ts';
+import { findKnownFile } from '../../../harness/load/known-path.ts';
 
 /** @throws ConfigError if the file is invalid. */
 export async function warningPolicyOf(
@@ -8,5 +8,8 @@ export async function warningPolicyOf(
   { strict = false, known = true }: { readonly strict?: boolean; readonly known?: boolean },
 ): Promise<WarningPolicy> {
   if (!known || findKnownFile(file) === undefined) return { strict, accepted: [] };
-  return { strict, accepted: (await import('../../load/known-file.ts')).acceptedWarnings({ file, scenario }) };
+  return {
+    strict,
+    accepted: (await import('../../../harness/load/known-file.ts')).acceptedWarnings({ file, scenario }),
+  };
 }

@@ -3,7 +3,7 @@ import type { Finding } from '../../../sim/index.ts';
 import { foundText } from '../../../reports/search/early-text.ts';
 import type { Terminal } from '../../host/terminal.ts';
 import { paintFor } from '../../run/reporters.ts';
-import { failureKey } from '../files/result-files.ts';
+import { failureKey } from '../../../harness/search/result-files.ts';
 
 /** Returns the function that receives each better example. `save` writes a finding's repro, and returns its replay command. */
 export function earlyReporter(terminal: Terminal, save: (finding: Finding) => string): (best: Finding) => void {

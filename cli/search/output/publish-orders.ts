@@ -5,13 +5,13 @@
 import { basename, dirname, join } from 'node:path';
 import { replay, type OrderFinding } from '../../../sim/index.ts';
 import type { OrderEntry, OrderFindingEntry } from '../../../reports/index.ts';
-import { replayCommandFor } from '../../load/command-text.ts';
-import { writeAtomically } from '../../host/files.ts';
-import type { LoadedScenario } from '../../load/loaded-scenario.ts';
-import { writeOrders, writeRunReport, type PageKind } from '../../html/write-reports.ts';
-import { explainRun } from '../../run/explain-run.ts';
+import { replayCommandFor } from '../../../harness/load/command-text.ts';
+import { writeAtomically } from '../../../harness/host/files.ts';
+import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
+import { writeOrders, writeRunReport, type PageKind } from '../../../harness/pages/write-reports.ts';
+import { explainRun } from '../../../harness/pages/explain-run.ts';
 import type { OrderFile } from '../files/order-file.ts';
-import { missingReport, type ReportTarget } from './finding-report.ts';
+import { missingReport, type ReportTarget } from '../../../harness/search/finding-report.ts';
 import type { Caveats } from './publish.ts';
 import { withHostGuard } from '../../host/host-guard.ts';
 

@@ -10,15 +10,15 @@ import { runFields, runsOf } from '../../../sim/search/results/summary.ts';
 import { countsIn } from '../../../sim/search/trials/run-counter.ts';
 import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../../reports/index.ts';
-import { commandFor } from '../../load/command-text.ts';
-import type { LoadedScenario } from '../../load/loaded-scenario.ts';
+import { commandFor } from '../../../harness/load/command-text.ts';
+import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import { withPageEngine } from '../../html/engine.ts';
-import { writeSearch } from '../../html/write-reports.ts';
-import { formatOf, withPage, type ReportTarget } from './finding-report.ts';
+import { writeSearch } from '../../../harness/pages/write-reports.ts';
+import { formatOf, withPage, type ReportTarget } from '../../../harness/search/finding-report.ts';
 import type { SearchPool } from '../coordinator/search-pool.ts';
-import type { SearchFile } from '../files/search-file.ts';
-import { runCommand, type ResultFiles, type KeptFinding } from '../files/result-files.ts';
+import type { SearchFile } from '../../../harness/search/search-file.ts';
+import { runCommand, type ResultFiles, type KeptFinding } from '../../../harness/search/result-files.ts';
 import { withHostGuard } from '../../host/host-guard.ts';
 
 /** The threads that ran a search, and the wall-clock timeout of one run in milliseconds. */

@@ -7,10 +7,10 @@ import { withMismatches } from '../../../sim/search/known/mismatch.ts';
 import type { SearchEntry } from '../../../reports/index.ts';
 import { parseReporter } from '../../args/parse-reporter.ts';
 import { SEARCH_REPORTERS } from '../../args/search-options.ts';
-import type { PageKind } from '../../html/write-reports.ts';
+import type { PageKind } from '../../../harness/pages/write-reports.ts';
 import { exitCodeFor, type ExitCode } from '../../host/exit-codes.ts';
-import { checkWritable, writeAtomically } from '../../host/files.ts';
-import type { LoadedScenario } from '../../load/loaded-scenario.ts';
+import { checkWritable, writeAtomically } from '../../../harness/host/files.ts';
+import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
 import type { Terminal } from '../../host/terminal.ts';
 import {
   chosenReporters,
@@ -20,8 +20,8 @@ import {
   type ReporterArguments,
 } from '../../run/reporters.ts';
 import { publish, searchReportPath, unpublished, type WarmWorkers } from './publish.ts';
-import type { SearchFile } from '../files/search-file.ts';
-import type { ResultFiles } from '../files/result-files.ts';
+import type { SearchFile } from '../../../harness/search/search-file.ts';
+import type { ResultFiles } from '../../../harness/search/result-files.ts';
 
 export interface Outputs {
   readonly files: ResultFiles;

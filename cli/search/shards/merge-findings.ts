@@ -7,12 +7,12 @@ import { profileNamed } from '../../../sim/index.ts';
 import { Coordinator } from '../../../sim/search/coordinator.ts';
 import { strategyOf } from '../../../sim/search/results/summary.ts';
 import { MixedSearch } from '../../../sim/search/strategies/mixed-search.ts';
-import type { LoadedScenario } from '../../load/loaded-scenario.ts';
+import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
 import { knownSetting, settingOf } from '../base/search-task.ts';
 import { Investigations, type Search } from '../coordinator/investigations.ts';
 import { SearchPool } from '../coordinator/search-pool.ts';
-import type { SearchFile } from '../files/search-file.ts';
-import { failuresIn, type ShardRecord } from '../files/shard-record.ts';
+import type { SearchFile } from '../../../harness/search/search-file.ts';
+import { failuresIn, type ShardRecord } from '../../../harness/search/shard-record.ts';
 import { compareRun } from './shard-code.ts';
 
 /** The wall-clock timeout of one run, in milliseconds. */

@@ -2,11 +2,11 @@
 import { versionsOf } from '../../../reports/views/versions.ts';
 import { ConfigError, VERSION } from '../../../sim/index.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
-import type { LoadedScenario } from '../../load/loaded-scenario.ts';
-import { conflictingUses, type Uses } from '../../load/uses.ts';
+import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
+import { conflictingUses, type Uses } from '../../../harness/load/uses.ts';
 import { differences, differencesText } from '../base/code-digest.ts';
 import { identifyCode } from '../coordinator/identify-code.ts';
-import type { SearchFile } from '../files/search-file.ts';
+import type { SearchFile } from '../../../harness/search/search-file.ts';
 
 interface StoredShard {
   readonly path: string;

@@ -16,8 +16,8 @@ import type { ExperimentOutcome, ExperimentRequest } from '../../../sim/search/r
 import { subjectSignature } from '../../../sim/search/trials/signature.ts';
 import { classifyViolation } from '../../../sim/search/trials/violation-kind.ts';
 import { EXPERIMENT_CHECKS, type ExperimentCall, type ExperimentEvidence } from '../../../sim/world/experiment.ts';
-import { messageOf } from '../../host/error-location.ts';
-import { recordedRun } from '../../run/recordings.ts';
+import { messageOf } from '../../../harness/host/error-location.ts';
+import { recordedRun } from '../../../harness/pages/recordings.ts';
 import type { Experimented, SearchSetting } from '../base/search-task.ts';
 
 /** A proof is recorded, so that the same run provides its repro, its evidence and its report. */

@@ -8,10 +8,10 @@ import {
   type Scenario,
   type Strategy,
 } from '../../../sim/index.ts';
-import { messageOf } from '../../host/error-location.ts';
-import { writeAtomically } from '../../host/files.ts';
+import { messageOf } from '../../../harness/host/error-location.ts';
+import { writeAtomically } from '../../../harness/host/files.ts';
 import type { OrderResult, OrderRequest, SearchSetting } from '../base/search-task.ts';
-import type { StrategyChoice } from '../../html/file-names.ts';
+import type { StrategyChoice } from '../../../harness/pages/file-names.ts';
 
 function strategyOf(choice: StrategyChoice): Strategy {
   switch (choice.kind) {

@@ -27,7 +27,7 @@ import { investigateFailure, runSchedule, trialAt, type InvestigationRequest } f
 import type { RunCounts } from '../../../sim/search/trials/run-counter.ts';
 import { attempt, optionsOf } from '../../../sim/search/trials/trial.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
-import { messageOf } from '../../host/error-location.ts';
+import { messageOf } from '../../../harness/host/error-location.ts';
 import { Exit } from '../../host/exit-codes.ts';
 import { listingState } from '../../../sim/run/digest-of.ts';
 import { divergentFieldOf } from '../../../sim/search/trials/determinism.ts';
@@ -35,10 +35,10 @@ import { withHostWrappers } from '../../../sim/world/host-calls.ts';
 import { rejectUnhandled, withHostGuard } from '../../host/host-guard.ts';
 import { postNote, serve, watched } from '../../host/run-activity.ts';
 import { loadWorkerScenario } from '../../load/worker-scenario.ts';
-import { recordAgain } from '../../run/recordings.ts';
+import { recordAgain } from '../../../harness/pages/recordings.ts';
 import { undecidedIfStale } from '../../run/stale-repro.ts';
 import { runOrderSearch } from './order-worker.ts';
-import { RunObserver } from './run-observer.ts';
+import { RunObserver } from '../../../harness/search/run-observer.ts';
 import {
   Stop,
   type Batch,
@@ -53,7 +53,7 @@ import {
   type SearchSetting,
   type SearchTask,
 } from '../base/search-task.ts';
-import { runsPrograms } from '../../load/loaded-scenario.ts';
+import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
 import type { Heartbeat } from '../../host/watchdog.ts';
 import { withLocatedWarnings } from './route-warnings.ts';
 import { sequencesFor } from '../../../sim/search/strategies/choose-sequences.ts';
@@ -99,7 +99,7 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
     isInvestigating = task.kind === 'investigate';
     used = { runs: 0, events: 0 };
     if (task.kind === 'report') {
-      const { withPage } = await import('../output/finding-report.ts');
+      const { withPage } = await import('../../../harness/search/finding-report.ts');
       const where = { ...task.where, one: { ...task.source, scenario: loaded } };
       return await inOwnTurn(() => withHostGuard(() => withPage(task.finding, where)));
     }

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { inputFiles } from '../../../cli/commands/import.ts';
 import { composeFileIn, withOverrides } from '../../../cli/compose/files.ts';
 import { readPlan } from '../../../cli/compose/read-plan.ts';
-import { readText } from '../../../cli/host/files.ts';
+import { readText } from '../../../harness/host/files.ts';
 import { PROJECT_FILES } from '../../../cli/host/project-files.ts';
 import { gitlabWorkflow } from '../../../cli/project/templates/ci-workflows.ts';
 import { readContainers } from '../../../compose/containers.ts';

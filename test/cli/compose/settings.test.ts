@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { parse } from 'yaml';
 import { initProject } from '../../../cli/commands/init.ts';
-import { isComposeFile } from '../../../cli/load/loaded-scenario.ts';
+import { isComposeFile } from '../../../harness/load/loaded-scenario.ts';
 import { composeScenario, readPlan } from '../../../cli/compose/read-plan.ts';
 import { SETTINGS } from '../../../compose/settings/settings-schema.ts';
 import { composeSchema } from '../../../scripts/compose-schema.mjs';

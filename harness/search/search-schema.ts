@@ -1,12 +1,12 @@
 /** Schemas for search data from files and other machines: findings, coverage and divergences. */
 import * as v from 'valibot';
-import { recordOf } from '../../../sim/base/record-schema.ts';
-import { experimentSchema } from '../../../sim/run/sequences-schema.ts';
-import { CALL_FAILURES, CALL_STATUSES } from '../../../sim/search/coverage/call-coverage.ts';
-import { FAULT_FAMILIES } from '../../../sim/faults/core/family.ts';
-import { IMPACTS } from '../../../sim/search/results/groups.ts';
-import { RUN_PURPOSES } from '../../../sim/search/trials/run-counter.ts';
-import { ACTOR_WARNING_CODES } from '../../../sim/world/actor-warning.ts';
+import { recordOf } from '../../sim/base/record-schema.ts';
+import { experimentSchema } from '../../sim/run/sequences-schema.ts';
+import { CALL_FAILURES, CALL_STATUSES } from '../../sim/search/coverage/call-coverage.ts';
+import { FAULT_FAMILIES } from '../../sim/faults/core/family.ts';
+import { IMPACTS } from '../../sim/search/results/groups.ts';
+import { RUN_PURPOSES } from '../../sim/search/trials/run-counter.ts';
+import { ACTOR_WARNING_CODES } from '../../sim/world/actor-warning.ts';
 
 const WHOLE = 'an integer of at least 0';
 export const count = v.pipe(v.number(WHOLE), v.safeInteger(WHOLE), v.minValue(0, WHOLE));

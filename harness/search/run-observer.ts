@@ -1,8 +1,8 @@
 /** Collects what the runs of one task use and warn about, including pilot runs and runs that end with an error. */
-import type { Warning } from '../../../sim/base/warning.ts';
-import { setUpWarnings } from '../../../sim/check/core/set-up-problems.ts';
-import type { World } from '../../../sim/internal.ts';
-import type { Uses } from '../../load/uses.ts';
+import type { Warning } from '../../sim/base/warning.ts';
+import { setUpWarnings } from '../../sim/check/core/set-up-problems.ts';
+import type { World } from '../../sim/internal.ts';
+import type { Uses } from '../load/uses.ts';
 
 /** What the runs of a task have shown besides their verdicts. Empty fields are absent. */
 export interface Observed {

@@ -8,14 +8,14 @@ import {
   type NemesisProfile,
   type Scenario,
   type SearchStrategy,
-} from '../../../sim/index.ts';
-import { defaultBudget } from '../../../sim/search/trials/shrink-budget.ts';
-import { minimiseRunsFrom, requireInteger, seedFrom, timeFrom } from '../../args/parse-values.ts';
-import { shareOf, type SavedRepro, type SearchPlan, type Shard } from '../base/search-plan.ts';
-import { runsPrograms } from '../../load/loaded-scenario.ts';
-import { nameOfSearch } from '../../html/file-names.ts';
-import { changedParams } from '../../load/command-text.ts';
-import { readKnownFindings } from '../../load/known-file.ts';
+} from '../../sim/index.ts';
+import { defaultBudget } from '../../sim/search/trials/shrink-budget.ts';
+import { minimiseRunsFrom, requireInteger, seedFrom, timeFrom } from '../host/parse-values.ts';
+import { shareOf, type SavedRepro, type SearchPlan, type Shard } from './search-plan.ts';
+import { runsPrograms } from '../load/loaded-scenario.ts';
+import { nameOfSearch } from '../pages/file-names.ts';
+import { changedParams } from '../load/command-text.ts';
+import { readKnownFindings } from '../load/known-file.ts';
 
 export interface PlanArguments {
   readonly seed?: string | undefined;

@@ -18,16 +18,16 @@ import { investigateFailure, runSchedule } from '../../sim/search/tasks.ts';
 import { hasPrograms } from '../../sim/search/trials/shrink-budget.ts';
 import { withHostWrappers } from '../../sim/world/host-calls.ts';
 import { checkWritable } from '../host/files.ts';
-import { writeSearch } from '../html/write-reports.ts';
+import { writeSearch } from '../pages/write-reports.ts';
 import { changedParams } from '../load/command-text.ts';
 import { acceptedWarnings } from '../load/known-file.ts';
-import type { SearchPlan } from './base/search-plan.ts';
-import { planAround, planOf, searchName, type PlanArguments } from './coordinator/plan-search.ts';
-import { ResultFiles, type KeptFinding } from './files/result-files.ts';
-import { readSavedRepros } from './files/saved-repros.ts';
-import type { SearchFile } from './files/search-file.ts';
-import { withPage } from './output/finding-report.ts';
-import { RunObserver } from './worker/run-observer.ts';
+import type { SearchPlan } from './search-plan.ts';
+import { planAround, planOf, searchName, type PlanArguments } from './plan-search.ts';
+import { ResultFiles, type KeptFinding } from './result-files.ts';
+import { readSavedRepros } from './saved-repros.ts';
+import type { SearchFile } from './search-file.ts';
+import { withPage } from './finding-report.ts';
+import { RunObserver } from './run-observer.ts';
 
 export interface InProcessArguments extends Pick<
   PlanArguments,

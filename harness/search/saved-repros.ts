@@ -1,10 +1,10 @@
 /** Reads the repros of `search --from`, and adapts them to the scenario as it is now. */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { printable } from '../../../explain/base/printable.ts';
-import { counted } from '../../../explain/base/quantity.ts';
-import { renamedTargets } from '../../../sim/faults/inject/step-match.ts';
-import { knownTargets } from '../../../sim/faults/core/targets.ts';
+import { printable } from '../../explain/base/printable.ts';
+import { counted } from '../../explain/base/quantity.ts';
+import { renamedTargets } from '../../sim/faults/inject/step-match.ts';
+import { knownTargets } from '../../sim/faults/core/targets.ts';
 import {
   ConfigError,
   parseSchedule,
@@ -14,11 +14,11 @@ import {
   type Fault,
   type Repro,
   type Scenario,
-} from '../../../sim/index.ts';
-import { readText } from '../../host/files.ts';
-import { changedParams } from '../../load/command-text.ts';
-import { readRepro, reproPath } from '../../load/read-repro.ts';
-import type { SavedRepro } from '../base/search-plan.ts';
+} from '../../sim/index.ts';
+import { readText } from '../host/files.ts';
+import { changedParams } from '../load/command-text.ts';
+import { readRepro, reproPath } from '../load/read-repro.ts';
+import type { SavedRepro } from './search-plan.ts';
 
 type Note = (line: string) => void;
 

@@ -1,23 +1,23 @@
 /** Replays a finding, and writes its report. */
 import { join } from 'node:path';
-import { stepRows } from '../../../reports/model/run-sections.ts';
-import { replay, type Finding, type Repro, type RunResult, type Scenario } from '../../../sim/index.ts';
-import { printable } from '../../../explain/base/printable.ts';
-import { findDivergence } from '../../../explain/reruns/divergence.ts';
-import { messageOf } from '../../host/error-location.ts';
-import { isUsageError } from '../../host/files.ts';
-import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
-import { RunCounter } from '../../../sim/search/trials/run-counter.ts';
-import type { FindingEntry } from '../../../reports/index.ts';
-import { dockerTexts } from '../../../reports/views/docker-terms.ts';
-import { regressionOf, type ScenarioFormat } from '../../../reports/search/regression-text.ts';
-import { evidenceLines } from '../../../reports/evidence/text.ts';
-import { explainRun } from '../../run/explain-run.ts';
-import { keptRecording, recordedReplay } from '../../run/recordings.ts';
-import { unrecorded } from '../../../explain/reruns/repeat-run.ts';
-import { repeatForPage, writeRunReport, type PageKind } from '../../html/write-reports.ts';
-import { type LoadedScenario, isComposeFile, runsPrograms } from '../../load/loaded-scenario.ts';
-import type { KeptFinding } from '../files/result-files.ts';
+import { stepRows } from '../../reports/model/run-sections.ts';
+import { replay, type Finding, type Repro, type RunResult, type Scenario } from '../../sim/index.ts';
+import { printable } from '../../explain/base/printable.ts';
+import { findDivergence } from '../../explain/reruns/divergence.ts';
+import { messageOf } from '../host/error-location.ts';
+import { isUsageError } from '../host/files.ts';
+import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
+import { RunCounter } from '../../sim/search/trials/run-counter.ts';
+import type { FindingEntry } from '../../reports/index.ts';
+import { dockerTexts } from '../../reports/views/docker-terms.ts';
+import { regressionOf, type ScenarioFormat } from '../../reports/search/regression-text.ts';
+import { evidenceLines } from '../../reports/evidence/text.ts';
+import { explainRun } from '../pages/explain-run.ts';
+import { keptRecording, recordedReplay } from '../pages/recordings.ts';
+import { unrecorded } from '../../explain/reruns/repeat-run.ts';
+import { repeatForPage, writeRunReport, type PageKind } from '../pages/write-reports.ts';
+import { type LoadedScenario, isComposeFile, runsPrograms } from '../load/loaded-scenario.ts';
+import type { KeptFinding } from './result-files.ts';
 
 export interface ReportTarget {
   readonly folder: string;

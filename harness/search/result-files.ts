@@ -4,10 +4,10 @@
  */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Finding } from '../../../sim/index.ts';
-import type { FindingEntry } from '../../../reports/index.ts';
-import { failureGroups } from '../../../sim/search/results/groups.ts';
-import { strategyOf } from '../../../sim/search/results/summary.ts';
+import type { Finding } from '../../sim/index.ts';
+import type { FindingEntry } from '../../reports/index.ts';
+import { failureGroups } from '../../sim/search/results/groups.ts';
+import { strategyOf } from '../../sim/search/results/summary.ts';
 import {
   changedParams,
   commandFor,
@@ -15,13 +15,13 @@ import {
   replayCommandFor,
   remediesCommandFor,
   retestCommandFor,
-} from '../../load/command-text.ts';
-import { quoted } from '../../../sim/base/shell-quote.ts';
-import { writeAtomically } from '../../host/files.ts';
-import { isDesign, type LoadedScenario } from '../../load/loaded-scenario.ts';
+} from '../load/command-text.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
+import { writeAtomically } from '../host/files.ts';
+import { isDesign, type LoadedScenario } from '../load/loaded-scenario.ts';
 import { nameIn, type SearchFile } from './search-file.ts';
-import { proofName } from '../../../sim/search/results/experiment-log.ts';
-import type { Wanted } from '../../../sim/search/results/findings.ts';
+import { proofName } from '../../sim/search/results/experiment-log.ts';
+import type { Wanted } from '../../sim/search/results/findings.ts';
 
 /** A failure of a schedule, or one that an experiment has proven. */
 export type Failure = Wanted & Pick<Finding, 'experiment'>;

@@ -9,11 +9,11 @@ import {
   type Repro,
   type SearchSummary,
   type Divergence,
-} from '../../../sim/index.ts';
-import { recordOf } from '../../../sim/base/record-schema.ts';
-import { SEARCH_STRATEGIES } from '../../../sim/search/strategies/strategy.ts';
-import { safeFileName } from '../../html/file-names.ts';
-import { movedSource } from '../../load/source-fields.ts';
+} from '../../sim/index.ts';
+import { recordOf } from '../../sim/base/record-schema.ts';
+import { SEARCH_STRATEGIES } from '../../sim/search/strategies/strategy.ts';
+import { safeFileName } from '../pages/file-names.ts';
+import { movedSource } from '../load/source-fields.ts';
 import {
   count,
   coverage,
@@ -22,7 +22,7 @@ import {
   finding,
   knownSummary,
   runsByPurpose,
-} from '../base/search-schema.ts';
+} from './search-schema.ts';
 import { joinedRecords, shardRecord, type ShardRecord } from './shard-record.ts';
 
 export interface SearchFile extends SearchSummary {

@@ -3,14 +3,14 @@
  * Deduplication depends on the order of the failures, and the shards' schedules interleave.
  */
 import * as v from 'valibot';
-import { groupBy } from '../../../sim/base/collections.ts';
-import { recordOf } from '../../../sim/base/record-schema.ts';
-import { joinedLogs, type ExperimentLog } from '../../../sim/search/results/experiment-log.ts';
-import type { Examined, FailedSchedule } from '../../../sim/search/results/findings.ts';
-import type { Uses } from '../../load/uses.ts';
-import { code, count, experimentOutcome, finding, runsByPurpose, stage, uses } from '../base/search-schema.ts';
-import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
-import { sequencesSchema } from '../../../sim/run/sequences-schema.ts';
+import { groupBy } from '../../sim/base/collections.ts';
+import { recordOf } from '../../sim/base/record-schema.ts';
+import { joinedLogs, type ExperimentLog } from '../../sim/search/results/experiment-log.ts';
+import type { Examined, FailedSchedule } from '../../sim/search/results/findings.ts';
+import type { Uses } from '../load/uses.ts';
+import { code, count, experimentOutcome, finding, runsByPurpose, stage, uses } from './search-schema.ts';
+import type { RequestSequence } from '../../sim/world/request-sequence.ts';
+import { sequencesSchema } from '../../sim/run/sequences-schema.ts';
 
 /** The digests of the code that determines a run. */
 export interface Code {
