@@ -7,88 +7,16 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { searchInProcess } from '../harness/search/in-process.ts';
+import { searchInProcess, planInProcess, type InProcessPlan } from '../harness/search/in-process.ts';
 import { searchText } from '../reports/index.ts';
 import type { Outline, ReportStatus } from '../reports/model/report.ts';
 import { searchOutline } from '../reports/search/search-outline.ts';
-import { checkOptions, ConfigError, type OptionFields, type Scenario, type SearchStrategy } from '../sim/index.ts';
+import { ConfigError, type Scenario } from '../sim/index.ts';
 import { withSlashes } from '../programs/os/base/host-paths.ts';
 import { inBuild } from '../programs/os/base/in-build.ts';
+import { searchesOf, type AssertHoldsOptions, type Settings } from './assert-holds-options.ts';
 
-/** The options of `assertHolds`. Except for `scenario` and `params`, each is the flag of `orrery search` with that name. */
-export interface AssertHoldsOptions {
-  /**
-   * The name of the scenario, if the file exports several. Only for a file.
-   * @defaultValue The file's only scenario.
-   */
-  readonly scenario?: string;
-  /**
-   * The scenario's parameter values.
-   * @defaultValue The scenario's defaults.
-   */
-  readonly params?: Readonly<Record<string, string | number | boolean>>;
-  /**
-   * Saved repros, or folders of them. They and their neighbours run before the usual search, with their own number of schedules.
-   * @defaultValue None.
-   */
-  readonly from?: string | URL | readonly (string | URL)[];
-  /**
-   * The seed from which all schedules derive.
-   * @defaultValue A random one, which a failure shows.
-   */
-  readonly seed?: string;
-  /**
-   * The number of fault schedules.
-   * @defaultValue `1000`, or no limit with `time`.
-   */
-  readonly schedules?: number;
-  /**
-   * The wall-clock time after which no more schedules start, such as `'30s'`. A failure is still shrunk.
-   * @defaultValue `'5m'` for programs without `schedules`, and otherwise no limit.
-   */
-  readonly time?: string;
-  /**
-   * The name of a fault profile, or a list of names.
-   * @defaultValue The scenario's profiles.
-   */
-  readonly profile?: string | readonly string[];
-  /**
-   * How schedules are generated.
-   * @defaultValue `'alternate'`
-   */
-  readonly strategy?: SearchStrategy;
-  /**
-   * The number of worker threads. The result does not depend on it. Only for a file.
-   * @defaultValue The project's configuration, or the number of cores.
-   */
-  readonly jobs?: number;
-  /**
-   * The wall-clock limit of one run, such as `'10s'`. Only for a file.
-   * @defaultValue `'1m'`
-   */
-  readonly timeout?: string;
-  /**
-   * The folder for repros and reports.
-   * @defaultValue `'orrery-report'`, or for a file the project's configuration.
-   */
-  readonly out?: string;
-}
-
-const OPTIONS: OptionFields<AssertHoldsOptions> = {
-  scenario: true,
-  params: true,
-  from: true,
-  seed: true,
-  schedules: true,
-  time: true,
-  profile: true,
-  strategy: true,
-  jobs: true,
-  timeout: true,
-  out: true,
-};
-
-type Settings = Omit<AssertHoldsOptions, 'from'> & { readonly from?: readonly string[] };
+export type { AssertHoldsOptions };
 
 /** Why an option cannot apply to a scenario object. */
 const ONLY_FOR_FILES = {
@@ -113,15 +41,9 @@ const VERDICTS: Readonly<Partial<Record<ReportStatus, string>>> = {
  * it and the path of its HTML report, or the reason why the search was undecided or could not run.
  */
 export function assertHolds(scenario: Scenario | string | URL, options: AssertHoldsOptions = {}): void {
-  const { from: given = [], ...usual } = checkOptions(options, OPTIONS, 'assertHolds');
-  const { schedules: _, time: __, profile: ___, strategy: ____, ...shared } = usual;
-  const from = [given].flat().map((path) => (typeof path === 'object' ? fileURLToPath(path.href) : path));
-  const assertPasses = (settings: Settings): void =>
-    isScenario(scenario) ? assertObjectPasses(scenario, settings) : assertFilePasses(scenario, settings);
-  // An invalid option must not wait for the repros.
-  flagsOf(usual);
-  if (from.length > 0) assertPasses({ ...shared, from });
-  assertPasses(usual);
+  const searches = searchesOf(options);
+  if (!isScenario(scenario)) return searches.forEach((settings) => assertFilePasses(scenario, settings));
+  searches.map((settings) => planFor(scenario, settings)).forEach(assertObjectPasses);
 }
 
 const isScenario = (value: unknown): value is Scenario =>
@@ -136,30 +58,23 @@ function fail(lines: readonly string[]): never {
 const warningLines = (outline: Outline | undefined): readonly string[] =>
   (outline?.warnings ?? []).map(({ message }) => `warning: ${message}`);
 
-function assertObjectPasses(scenario: Scenario, settings: Settings): void {
+function planFor(scenario: Scenario, settings: Settings): InProcessPlan {
   for (const [name, reason] of Object.entries(ONLY_FOR_FILES)) {
     const value = settings[name as keyof typeof ONLY_FOR_FILES];
     if (value !== undefined)
       throw new ConfigError(`assertHolds.${name}`, value, `no value for a scenario object, because ${reason}`);
   }
-  const { seed, schedules, time, strategy, from, params = {}, profile, out = 'orrery-report' } = settings;
+  return planInProcess(scenario, { params: {}, out: 'orrery-report', ...settings });
+}
+
+function assertObjectPasses(plan: InProcessPlan): void {
   const entry = searchInProcess(
-    scenario,
-    {
-      seed: seed === undefined ? undefined : String(seed),
-      schedules,
-      time: time === undefined ? undefined : String(time),
-      strategy,
-      from,
-      out,
-      profile: profile === undefined ? undefined : [profile].flat(),
-      params: Object.fromEntries(Object.entries(params).map(([name, value]) => [name, String(value)])),
-    },
+    plan,
     (path) => `assertHolds(scenario, { from: ${JSON.stringify(withSlashes(path))} })`,
   );
   const outline = searchOutline(entry);
   if (outline.status === 'passed') return warningLines(outline).forEach((line) => console.warn(line));
-  const headline = `${scenario.name} ${VERDICTS[outline.status] ?? 'could not be searched'}`;
+  const headline = `${plan.one.scenario.name} ${VERDICTS[outline.status] ?? 'could not be searched'}`;
   fail([headline, `seed ${entry.summary.seed}`, ...warningLines(outline), searchText(entry)]);
 }
 
@@ -217,14 +132,7 @@ function pathOf(file: string | URL): string {
   return path.startsWith('-') ? `.${sep}${path}` : path;
 }
 
-function flagsOf({ params = {}, ...flags }: Settings): string[] {
-  if (typeof params !== 'object' || params === null || Array.isArray(params))
-    throw new ConfigError('assertHolds.params', params, 'an object such as { replicas: 5 }');
-  const param = Object.entries(params).map(([name, value]) => `--param=${name}=${value}`);
-  const others = Object.entries(flags).flatMap(([name, value]) => {
-    if (Array.isArray(value) && value.length === 0)
-      throw new ConfigError(`assertHolds.${name}`, value, 'at least one value');
-    return value === undefined ? [] : [value].flat().map((one) => `--${name}=${one}`);
-  });
-  return [...param, ...others];
-}
+const flagsOf = ({ params = {}, ...flags }: Settings): string[] => [
+  ...Object.entries(params).map(([name, value]) => `--param=${name}=${value}`),
+  ...Object.entries(flags).flatMap(([name, value]) => [value].flat().map((one) => `--${name}=${one}`)),
+];

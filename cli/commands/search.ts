@@ -7,7 +7,6 @@ import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { durationText, ms } from '../../sim/base/time.ts';
 import { asValidated } from '../../programs/os/base/validated.ts';
 import { counted } from '../../explain/base/quantity.ts';
-import { changedParams } from '../../harness/load/command-text.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../../harness/host/files.ts';
@@ -22,7 +21,7 @@ import { withoutAccepted } from '../load/accepted-callbacks.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
 import { deliverSearch, searchReporters, type Outputs } from '../search/output/report-search.ts';
-import { nameIn, withRepros, type SearchFile, type DeterminismReport } from '../../harness/search/search-file.ts';
+import { nameIn, type SearchFile, type DeterminismReport } from '../../harness/search/search-file.ts';
 import { readCheckpoint, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
 import { earlyReporter } from '../search/output/early-report.ts';
 import { codeOf } from '../search/base/code-digest.ts';
@@ -38,6 +37,8 @@ import {
   schedulesFrom,
   searchName,
   skipsExperiments,
+  lacksTargets,
+  searchesWorkload,
 } from '../../harness/search/plan-search.ts';
 import { readSavedRepros } from '../../harness/search/saved-repros.ts';
 import { MAX_WARNINGS } from '../../harness/search/run-observer.ts';
@@ -54,6 +55,9 @@ import { parseWallTime } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
 import type { PlanWithWorkers } from '../search/base/workers.ts';
+import { CALLER } from '../host/caller.ts';
+import { optionName } from '../../harness/host/option-names.ts';
+import { searchFileOf, type SearchEnd } from '../../harness/search/search-results.ts';
 
 type Arguments = SearchArguments & Pick<Outputs, 'reporters'>;
 
@@ -63,8 +67,9 @@ export async function searchScenario(
   reporters = searchReporters(options),
 ): Promise<ExitCode> {
   if (options.from !== undefined) rejectOtherSources(options);
-  // A search from repros is short, and has no checkpoint.
-  const args: Arguments = { ...options, reporters, ...(options.from && { resume: undefined }) };
+  // These searches have no checkpoint.
+  const isShort = options.from !== undefined || CALLER.isForTest;
+  const args: Arguments = { ...options, ...CALLER, reporters, ...(isShort && { resume: undefined }) };
   if (args.order !== undefined && args.fleet)
     throw new Exit(ExitCode.usage, '--fleet cannot be combined with --order: an order search runs on one machine');
   if (args.resume && args.order !== undefined)
@@ -76,7 +81,9 @@ export async function searchScenario(
     throw new Exit(ExitCode.usage, '--resume needs the --seed of the earlier search, which is in its first line');
   if (args.order !== undefined) return searchEventOrders(args, args.order, terminal, reporters);
   rejectOrderOptions(args);
-  if (schedulesFrom(args) === 0 && skipsExperiments(args)) throw nothingToRun('--profile and --strategy skip them');
+  const choices = ['profile', 'strategy'].map((name) => optionName(args, name));
+  if (schedulesFrom(args) === 0 && skipsExperiments(args))
+    throw nothingToRun(args, `${choices.join(' and ')} skip them`);
   const found = await oneScenario(args.scenario);
   const one = args.known === false ? withoutAccepted(found) : found;
   const given = parseParamArguments(args.param ?? []);
@@ -93,7 +100,7 @@ export async function searchScenario(
     const from = args.from && readSavedRepros(args, scenario, given, terminal.err);
     const plan = from ? planAround(from, args, loaded) : planOf(args, loaded);
     if (skipsExperiments(args) && canExperiment(scenario, params))
-      terminal.err('experiments (races, partial writes, stale caches) are skipped with --profile or --strategy');
+      terminal.err(`experiments (races, partial writes, stale caches) are skipped with ${choices.join(' or ')}`);
     const explored =
       runsPrograms(one) &&
       (from === undefined || plan.hasExperiments === true) &&
@@ -121,7 +128,7 @@ function rejectOtherSources({ order, profile, strategy, shard, fleet, resume }: 
 }
 
 async function searchFaults(given: PlanWithWorkers, args: Arguments, terminal: Terminal): Promise<ExitCode> {
-  checkWritable(args.out, '--out');
+  checkWritable(args.out, optionName(args, 'out'));
   const path = join(args.out, fileName(given));
   const earlier = args.resume ? readCheckpoint(`${path}.checkpoint`, given) : undefined;
   const local = earlier === undefined ? given : extended(given, earlier, args);
@@ -152,10 +159,10 @@ async function searchFaults(given: PlanWithWorkers, args: Arguments, terminal: T
     ...announcer(plan, { files, soFar, pages: args.pages, warm: () => warmWorkers(search, plan) }, terminal),
   };
   const search: SearchRun = new SearchRun(plan, observer);
-  const overrun = watchOverrun(search, plan, terminal);
+  const overrun = args.isForTest ? undefined : watchOverrun(search, plan, terminal);
   let restoreSignals: (() => void) | undefined;
   try {
-    if (plan.schedules > 0 && !search.hasTargets && plan.from === undefined && !searchesWorkload(plan))
+    if (lacksTargets(plan, search.subject))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     if (earlier !== undefined) await search.resume(earlier);
     restoreSignals = handleSignals(search, terminal);
@@ -340,8 +347,6 @@ async function searchThrough(
   }
 }
 
-const searchesWorkload = ({ one }: SearchPlan): boolean => one.scenario.needs?.search === 'workload';
-
 const namesOf = ({ profiles }: SearchPlan): string => profiles.map(({ name }) => name).join(', ');
 
 function openingLine(plan: SearchPlan, isForFleet: boolean): string {
@@ -368,32 +373,10 @@ function fileName(plan: SearchPlan): string {
   return `${searchName(plan)}${of === 1 ? '' : `-${number}of${of}`}`;
 }
 
-function fileOf(
-  { summary, coordinator: { findings }, record, isExhausted }: SearchRun,
+const fileOf = (
+  { summary, coordinator, record, isExhausted }: SearchRun,
   plan: SearchPlan,
   folder: string,
-  { determinism, isOver }: { readonly determinism?: DeterminismReport | undefined; readonly isOver: boolean },
-): SearchFile {
-  const { one, shard, schedules, params } = plan;
-  const source = sourceFor(one, folder);
-  const { code: _, ...place } = source;
-  const { restrictions: _restrictions, ...unrestricted } = summary;
-  const file: SearchFile = {
-    ...(searchesWorkload(plan) || plan.from ? { ...unrestricted, gaps: { ...summary.gaps, cells: [] } } : summary),
-    ...(plan.from && { from: plan.from.map(({ path }) => path) }),
-    name: searchName(plan),
-    changed: changedParams(one.scenario, params),
-    parts: [
-      {
-        ...shard,
-        ...(schedules === Infinity || isExhausted ? {} : { planned: shareOf(shard, schedules) }),
-        ...(isOver ? {} : { interrupted: true }),
-      },
-    ],
-    ...place,
-    unexamined: findings.unexamined,
-    ...(determinism && { determinism }),
-    ...(record === undefined ? {} : { record }),
-  };
-  return withRepros(file, (repro) => ({ ...repro, ...source }));
-}
+  end: Pick<SearchEnd, 'determinism' | 'isOver'>,
+): SearchFile =>
+  searchFileOf({ ...end, summary, record, isExhausted, unexamined: coordinator.findings.unexamined }, plan, folder);

@@ -1,10 +1,11 @@
 /**
- * Applies the entries of orrery.known.yaml that accept the warning `host-async`, which change verdicts. They are a comment in
- * the scenario's bundle, so that every thread and every machine of a search gets them.
+ * Stores the entries of orrery.known.yaml that accept the warning `host-async` as a comment in the scenario's bundle, so that
+ * every thread and every machine of a search gets them.
  */
-import { ConfigError, type Scenario, type World } from '../../sim/internal.ts';
+import { ConfigError, type Scenario } from '../../sim/internal.ts';
 import { findKnownFile } from '../../harness/load/known-path.ts';
 import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
+import { acceptingCallbacks, acceptsCallback } from '../../harness/load/accepted-callbacks.ts';
 
 type Entry = readonly [scenario: string, subject: string];
 
@@ -23,7 +24,7 @@ async function entriesFor(file: string): Promise<readonly Entry[]> {
   const { readKnownFile } = await import('../../harness/load/known-file.ts');
   try {
     const all = readKnownFile(file)?.warnings ?? [];
-    return all.filter(({ code, cause }) => code === 'host-async' && !cause).map((one) => [one.scenario, one.subject]);
+    return all.filter(acceptsCallback).map((one) => [one.scenario, one.subject]);
   } catch (error) {
     // The commands that use the file report its mistakes.
     if (error instanceof ConfigError) return [];
@@ -40,11 +41,7 @@ export function accepting(scenario: Scenario, bundle: string): Scenario {
   const entries = JSON.parse(COMMENT.exec(bundle)?.[1] ?? '[]') as readonly Entry[];
   const subjects = entries.flatMap(([name, subject]) => (name === scenario.name ? subject : []));
   if (subjects.length === 0) return scenario;
-  const build: Scenario['build'] = (context) => {
-    for (const subject of subjects) (context.world as World).guards.harmless.set(subject, 'accepted');
-    return scenario.build(context);
-  };
-  const accepted = { ...scenario, build };
+  const accepted = acceptingCallbacks(scenario, subjects);
   unaccepted.set(accepted, scenario);
   return accepted;
 }

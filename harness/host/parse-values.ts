@@ -3,8 +3,8 @@ import { ConfigError, parseDuration, type TraceOptions } from '../../sim/index.t
 import { FULL_BUDGET } from '../../sim/search/trials/shrink-budget.ts';
 
 /** Returns the given seed, or a random one. */
-export function seedFrom(given: string | undefined): string {
-  if (given === '') throw new ConfigError('--seed', given, 'a non-empty string');
+export function seedFrom(given: string | undefined, option = '--seed'): string {
+  if (given === '') throw new ConfigError(option, given, 'a non-empty string');
   return given ?? crypto.randomUUID().slice(0, 8);
 }
 

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
-import { ConfigError, readParams, topologyOf, type Scenario } from '../../sim/index.ts';
+import { ConfigError, readParams, topologyOf, type Scenario, nemesisOf, type Trial } from '../../sim/index.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { withWorld } from '../../sim/run/with-world.ts';
 import { Coordinator } from '../../sim/search/coordinator.ts';
@@ -12,22 +12,24 @@ import { withMismatches } from '../../sim/search/known/mismatch.ts';
 import { preferringNew } from '../../sim/search/known/prefer-new.ts';
 import { spacesOf } from '../../sim/search/repros/neighbourhood.ts';
 import { failureGroups } from '../../sim/search/results/groups.ts';
-import type { SearchSummary } from '../../sim/search/results/summary.ts';
-import { subjectOf } from '../../sim/search/results/tally.ts';
-import { investigateFailure, runSchedule } from '../../sim/search/tasks.ts';
+import { subjectOf, type SearchSubject } from '../../sim/search/results/tally.ts';
+import { investigateFailure } from '../../sim/search/tasks.ts';
 import { hasPrograms } from '../../sim/search/trials/shrink-budget.ts';
 import { withHostWrappers } from '../../sim/world/host-calls.ts';
 import { checkWritable } from '../host/files.ts';
 import { writeSearch } from '../pages/write-reports.ts';
-import { changedParams } from '../load/command-text.ts';
 import { acceptedWarnings } from '../load/known-file.ts';
 import type { SearchPlan } from './search-plan.ts';
-import { planAround, planOf, searchName, type PlanArguments } from './plan-search.ts';
+import { planAround, planOf, searchName, type PlanArguments, lacksTargets } from './plan-search.ts';
 import { ResultFiles, type KeptFinding } from './result-files.ts';
 import { readSavedRepros } from './saved-repros.ts';
-import type { SearchFile } from './search-file.ts';
 import { withPage } from './finding-report.ts';
 import { RunObserver } from './run-observer.ts';
+import type { WarningPolicy } from '../../sim/base/warning.ts';
+import { acceptingCallbacks, acceptsCallback } from '../load/accepted-callbacks.ts';
+import { entryOf, searchFileOf, withReportRuns, type SearchEnd } from './search-results.ts';
+import { DivergenceWatch } from './divergence-watch.ts';
+import { messageOf } from '../host/error-location.ts';
 
 export interface InProcessArguments extends Pick<
   PlanArguments,
@@ -38,60 +40,21 @@ export interface InProcessArguments extends Pick<
   readonly out: string;
 }
 
-const FIXED = { shard: '1/1', jobs: 1, bail: true, known: true, checkDeterminism: false, shrink: true, futures: 0 };
+const FIXED = { shard: '1/1', jobs: 1, bail: true, checkDeterminism: false, shrink: true, futures: 0, isForTest: true };
 
-/**
- * Searches, and writes the files of the command. `replayOf` says how to repeat the repro at a path.
- * @throws ConfigError if an argument is invalid, or the scenario needs the command.
- */
-export function searchInProcess(
-  scenario: Scenario,
-  args: InProcessArguments,
-  replayOf: (path: string) => string,
-): SearchEntry {
-  const plan = planFor(scenario, args);
-  checkWritable(args.out, '--out');
-  const observer = new RunObserver();
-  const summary = withHostWrappers(() => drive(plan, observer));
-  const name = searchName(plan);
-  const changed = changedParams(scenario, plan.params);
-  const planned = plan.schedules === Infinity ? {} : { planned: plan.schedules };
-  const file: SearchFile = withMismatches({
-    ...summary,
-    ...(args.from && { from: args.from, gaps: { ...summary.gaps, cells: [] } }),
-    name,
-    changed,
-    parts: [{ ...plan.shard, ...planned }],
-    unexamined: 0,
-  });
-  const examples = failureGroups(file.findings).map(({ example }) => example);
-  const target = { one: plan.one, folder: args.out, index: `${name}.search.html`, kind: 'recorded' } as const;
-  const reported = ({ finding, base }: KeptFinding): FindingEntry => {
-    const { schedule, seed, repro } = finding;
-    const replayCommand =
-      repro === undefined
-        ? `run(scenario, { seed: ${JSON.stringify(seed)}, faults: parseSchedule(${JSON.stringify(schedule)}) })`
-        : replayOf(join(args.out, `${base}.repro.json`));
-    return examples.includes(finding) ? withPage({ finding, base, replayCommand }, target) : { finding, replayCommand };
-  };
-  const entry: SearchEntry = {
-    summary: file,
-    findings: new ResultFiles(join(args.out, `${name}.search.json`), undefined).write(file).findings.map(reported),
-    notices: [
-      ...scenarioWarnings(scenario, readParams(scenario.params, plan.params)),
-      ...(observer.observed.warnings ?? []),
-    ],
-    policy: { strict: false, accepted: acceptedWarnings(plan.one) },
-    extent: { ...planned, interrupted: false, shards: 1, of: 1 },
-    changed,
-  };
-  writeSearch(args.out, `${name}.search`, entry);
-  return entry;
+export interface InProcessPlan extends SearchPlan {
+  readonly out: string;
+  readonly policy: WarningPolicy;
+  readonly subject: SearchSubject;
+  readonly hasAsyncNodes: boolean;
 }
 
-function planFor(scenario: Scenario, args: InProcessArguments): SearchPlan {
-  const given = args.params;
-  const loaded = { one: { scenario }, params: readParams(scenario.params, given), limit: Infinity };
+/** @throws ConfigError if an argument is invalid, or the scenario needs the command. */
+export function planInProcess(given: Scenario, args: InProcessArguments): InProcessPlan {
+  const policy = { strict: false, accepted: acceptedWarnings({ scenario: given }) };
+  const callbacks = policy.accepted.filter(acceptsCallback).map(({ subject }) => subject);
+  const scenario = acceptingCallbacks(given, callbacks);
+  const loaded = { one: { scenario }, params: readParams(scenario.params, args.params), limit: Infinity };
   if (hasPrograms(topologyOf(scenario, loaded.params)))
     throw new ConfigError(
       'assertHolds: scenario',
@@ -99,15 +62,55 @@ function planFor(scenario: Scenario, args: InProcessArguments): SearchPlan {
       'the path of the file that exports it, because programs need a process of their own',
     );
   const all = { ...FIXED, ...args };
-  if (args.from === undefined) return planOf(all, loaded);
-  return planAround(
-    readSavedRepros(args, scenario, given, () => undefined),
-    all,
-    loaded,
-  );
+  const from = args.from && readSavedRepros(all, scenario, args.params, () => undefined);
+  const plan = from ? planAround(from, all, loaded) : planOf(all, loaded);
+  const { seed, params, profiles, strategy } = plan;
+  const subject = subjectOf(scenario, seed, params, profiles, strategy);
+  if (lacksTargets(plan, subject))
+    throw new ConfigError(
+      'assertHolds.profile',
+      profiles.map(({ name }) => name),
+      `a profile with a fault that applies to ${scenario.name}`,
+    );
+  checkWritable(args.out, 'assertHolds.out');
+  return { ...plan, out: args.out, policy, subject, hasAsyncNodes: nemesisOf(scenario, params).hasAsyncNodes === true };
 }
 
-function drive(plan: SearchPlan, observer: RunObserver): SearchSummary {
+/** Searches, and writes the files of the command. `replayOf` says how to repeat the repro at a path. */
+export function searchInProcess(plan: InProcessPlan, replayOf: (path: string) => string): SearchEntry {
+  const { one, out, params, policy } = plan;
+  const observer = new RunObserver();
+  const end = withHostWrappers(() => drive(plan, observer));
+  const file = withMismatches(searchFileOf(end, plan, out));
+  const name = `${searchName(plan)}.search`;
+  const examples = failureGroups(file.findings).map(({ example }) => example);
+  const target = { one, folder: out, index: `${name}.html`, kind: 'recorded' } as const;
+  const reported = ({ finding, base }: KeptFinding): FindingEntry => {
+    const { schedule, seed, repro } = finding;
+    const replayCommand =
+      repro === undefined
+        ? `run(scenario, { seed: ${JSON.stringify(seed)}, faults: parseSchedule(${JSON.stringify(schedule)}) })`
+        : replayOf(join(out, `${base}.repro.json`));
+    return examples.includes(finding) ? withPage({ finding, base, replayCommand }, target) : { finding, replayCommand };
+  };
+  const files = new ResultFiles(join(out, `${name}.json`), undefined);
+  const findings = files.write(file).findings.map(reported);
+  const counted = withReportRuns(file, findings);
+  files.write(counted);
+  const entry: SearchEntry = {
+    ...entryOf(counted, undefined, findings, []),
+    notices: [
+      ...scenarioWarnings(one.scenario, readParams(one.scenario.params, params)),
+      ...(observer.observed.warnings ?? []),
+    ],
+    policy,
+    isForTest: true,
+  };
+  writeSearch(out, name, entry);
+  return entry;
+}
+
+function drive(plan: InProcessPlan, observer: RunObserver): SearchEnd {
   const { one, seed, params, profiles, strategy, minimiseRuns, futures, time = Infinity } = plan;
   const known = plan.known?.entries ?? [];
   const scenario = withWorld(
@@ -116,20 +119,23 @@ function drive(plan: SearchPlan, observer: RunObserver): SearchSummary {
   );
   const repros = plan.from?.map(({ repro }) => repro);
   const spaces = spacesOf(scenario, { seed, params, profiles, strategy }, repros);
-  const subject = subjectOf(scenario, seed, params, profiles, strategy);
   const { nodes } = topologyOf(scenario, params);
   const search = new Coordinator({ nodes, minimised: true, count: plan.schedules, bail: true, known: plan.known });
+  const watch = new DivergenceWatch((warning) => observer.warn(warning), FIXED);
   // Fake timers replace `performance.now` and `process.hrtime`, but not this clock.
   const deadline = process.uptime() + time / 1_000;
+  let isExhausted = false;
   for (let task = search.next(); task !== undefined; task = search.next()) {
+    const space = spaces.spaceAt(typeof task === 'number' ? task : task.index);
     if (typeof task === 'number') {
-      const space = spaces.spaceAt(task);
-      if (task >= space.size || (task > 0 && process.uptime() > deadline)) search.isStopped = true;
-      search.addBatch(search.isStopped ? [] : [runSchedule(space, task, { needsDigest: false, known })]);
+      isExhausted = task >= space.size;
+      if (isExhausted || (task > 0 && process.uptime() > deadline)) search.isStopped = true;
+      search.addBatch(search.isStopped ? [] : [watch.runSchedule(space, task, { needsDigest: false, known })]);
     } else {
       const request = { ...task, minimiseRuns, futures, schedule: search.findings.scheduleOf(task) };
-      search.findings.answer(task, investigateFailure(spaces.spaceAt(task.index), request, { known }));
+      const vanished = (trial: Trial): void => watch.warnOfField(space, trial);
+      search.findings.answer(task, investigateFailure(space, request, { known, errorText: messageOf, vanished }));
     }
   }
-  return search.summary(subject);
+  return { summary: search.summary(plan.subject), isOver: true, isExhausted, unexamined: 0 };
 }

@@ -16,8 +16,10 @@ import { runsPrograms } from '../load/loaded-scenario.ts';
 import { nameOfSearch } from '../pages/file-names.ts';
 import { changedParams } from '../load/command-text.ts';
 import { readKnownFindings } from '../load/known-file.ts';
+import { optionName, type Caller } from '../host/option-names.ts';
+import type { SearchSubject } from '../../sim/search/results/tally.ts';
 
-export interface PlanArguments {
+export interface PlanArguments extends Caller {
   readonly seed?: string | undefined;
   readonly schedules?: number | undefined;
   readonly time?: string | undefined;
@@ -51,13 +53,13 @@ export function planAround(
   const odd = proofs.find(({ repro }) => canonicalJson(repro.params) !== canonicalJson(params));
   if (odd !== undefined)
     throw new ConfigError(
-      '--from',
+      optionName(args, 'from'),
       odd.path,
       'the same parameters in all repros of experiments; search from it separately',
     );
   if (proofs.length > 0 && !canExperiment(one.scenario, params))
     throw new ConfigError(
-      '--from',
+      optionName(args, 'from'),
       proofs[0]?.path,
       `a repro of ${one.scenario.name}, which has no load for its experiment`,
     );
@@ -67,7 +69,7 @@ export function planAround(
   const { schedules = usual } = args;
   if (schedules < count || (count === 0 && schedules > 0))
     throw new ConfigError(
-      '--schedules',
+      optionName(args, 'schedules'),
       schedules,
       count === 0 ? '0 for repros of experiments' : `at least ${count}, one for each repro`,
     );
@@ -89,14 +91,14 @@ export function planOf(
   const strategy = args.strategy ?? 'alternate';
   const hasExperiments = !skipsExperiments(args) && canExperiment(one.scenario, params);
   if (schedules === 0 && !hasExperiments)
-    throw nothingToRun(`${one.scenario.name} has none: they need programs with a load of HTTP sessions`);
+    throw nothingToRun(args, `${one.scenario.name} has none: they need programs with a load of HTTP sessions`);
   // A shard cannot know what the others have found.
   const stopsEarly = isUnsized && args.time === undefined && !args.bail && shard.of === 1;
   return {
     one,
     seed: seedFrom(seed),
     params,
-    profiles: fixedProfiles ?? profilesOf(one.scenario, profiles, args.profile),
+    profiles: fixedProfiles ?? profilesOf(one.scenario, profiles, args),
     strategy,
     hasExperiments,
     schedules,
@@ -117,15 +119,20 @@ export function planOf(
 export const skipsExperiments = ({ profile, strategy = 'alternate' }: PlanArguments): boolean =>
   profile !== undefined || strategy !== 'alternate';
 
-export const nothingToRun = (reason: string): ConfigError =>
-  new ConfigError('--schedules', 0, `an integer of at least 1, because 0 runs only the experiments, and ${reason}`);
+export const nothingToRun = (args: Caller, reason: string): ConfigError =>
+  new ConfigError(
+    optionName(args, 'schedules'),
+    0,
+    `an integer of at least 1, because 0 runs only the experiments, and ${reason}`,
+  );
 
 export const canExperiment = (scenario: Scenario, params: SearchPlan['params']): boolean =>
   nemesisOf(scenario, params).topology.nodes.some(({ experiments }) => experiments);
 
-export function schedulesFrom({ schedules, time, strategy }: PlanArguments): number {
+export function schedulesFrom(args: Pick<PlanArguments, 'schedules' | 'time' | 'strategy' | 'isForTest'>): number {
+  const { schedules, time, strategy } = args;
   if (schedules === undefined) return time === undefined && strategy !== 'systematic' ? DEFAULT_SCHEDULES : Infinity;
-  return schedules === Infinity ? schedules : requireInteger('--schedules', schedules, 0);
+  return schedules === Infinity ? schedules : requireInteger(optionName(args, 'schedules'), schedules, 0);
 }
 
 /** Uses at most one worker per schedule, because starting a worker takes longer than most schedules. */
@@ -135,20 +142,30 @@ const jobsFrom = (given: number | undefined, schedules: number): number =>
 function profilesOf(
   scenario: Scenario,
   claimed: readonly NemesisProfile[],
-  names: readonly string[] | undefined,
+  args: PlanArguments,
 ): readonly NemesisProfile[] {
-  if (names !== undefined) {
-    const twice = names.find((name, i) => names.indexOf(name) < i);
-    if (twice !== undefined) throw new ConfigError('--profile', twice, 'each profile only once');
-    return names.map((name) => profileNamed(name, '--profile'));
-  }
+  if (args.profile !== undefined) return profilesNamed(args.profile, optionName(args, 'profile'));
   if (claimed.length > 0) return claimed;
   throw new ConfigError(
-    '--profile',
+    optionName(args, 'profile'),
     undefined,
     `a profile name, because ${scenario.name} does not claim to withstand any`,
   );
 }
+
+export function profilesNamed(names: readonly string[], option: string): readonly NemesisProfile[] {
+  const twice = names.find((name, i) => names.indexOf(name) < i);
+  if (twice !== undefined) throw new ConfigError(option, twice, 'each profile only once');
+  return names.map((name) => profileNamed(name, option));
+}
+
+/** Returns whether the search would only repeat runs without faults, because no fault of its profiles applies to any node. */
+export function lacksTargets(plan: SearchPlan, { reach, restrictions }: SearchSubject): boolean {
+  if (plan.schedules === 0 || plan.from !== undefined || searchesWorkload(plan)) return false;
+  return [...Object.values(reach), restrictions?.sparedNodes ?? []].every(({ length }) => length === 0);
+}
+
+export const searchesWorkload = ({ one }: SearchPlan): boolean => one.scenario.needs?.search === 'workload';
 
 function shardOf(word: string): Shard {
   const [, number, of] = /^(\d+)\/(\d+)$/.exec(word) ?? [];

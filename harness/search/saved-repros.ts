@@ -19,18 +19,19 @@ import { readText } from '../host/files.ts';
 import { changedParams } from '../load/command-text.ts';
 import { readRepro, reproPath } from '../load/read-repro.ts';
 import type { SavedRepro } from './search-plan.ts';
+import { optionName, type Caller } from '../host/option-names.ts';
 
 type Note = (line: string) => void;
 
 /** A damaged repro must be an error, so this does not parse the file. Search files and results are skipped. */
 function looksLikeRepro(path: string): boolean {
   if (path.endsWith('.repro.json')) return true;
-  const text = path.endsWith('.json') ? readText(path, '--from') : '';
+  const text = path.endsWith('.json') ? readText(path, 'repro file') : '';
   return text.includes('"schemaVersion"') && !/"(findings|verdicts)":/.test(text);
 }
 
 /** A folder stands for its repros of the scenario's failures. */
-function reprosAt(path: string, scenario: string, note: Note): SavedRepro[] {
+function reprosAt(path: string, scenario: string, args: Caller, note: Note): SavedRepro[] {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [{ path, repro: readRepro(path) }];
   const all = readdirSync(path)
     .filter((name) => !name.startsWith('.'))
@@ -45,7 +46,7 @@ function reprosAt(path: string, scenario: string, note: Note): SavedRepro[] {
       `skipping ${counted(others.length, 'repro')} in ${path} of other scenarios: ${[...new Set(others)].join(', ')}`,
     );
   if (own.length > 0) return own;
-  throw new ConfigError('--from', path, `a folder with a repro of a failure of ${scenario}`);
+  throw new ConfigError(optionName(args, 'from'), path, `a folder with a repro of a failure of ${scenario}`);
 }
 
 /** A component's only node is named `api`. With more instances, which is a common fix, it becomes `api.1`. */
@@ -65,14 +66,20 @@ function onFirstInstances({ path, repro }: SavedRepro, nodes: readonly string[],
 }
 
 /** A fix may change the default of a parameter, so a repro keeps only the values that were set for it, if it says which. */
-function adapted({ path, repro }: SavedRepro, scenario: Scenario, given: Repro['params'], note: Note): SavedRepro {
+function adapted(
+  { path, repro }: SavedRepro,
+  scenario: Scenario,
+  given: Repro['params'],
+  args: Caller,
+  note: Note,
+): SavedRepro {
   if (repro.status !== 'violated')
-    throw new ConfigError('--from', path, 'the repro of a failure, but this run violated no check');
+    throw new ConfigError(optionName(args, 'from'), path, 'the repro of a failure, but this run violated no check');
   if (repro.order !== undefined)
     throw new ConfigError(
-      '--from',
+      optionName(args, 'from'),
       path,
-      'a repro of a fault search; for an order of events, search again with --order',
+      `a repro of a fault search${args.isForTest ? '' : '; for an order of events, search again with --order'}`,
     );
   const kept = Object.entries(repro.params).filter(([name]) => repro.finding?.params.includes(name) ?? true);
   try {
@@ -93,14 +100,14 @@ function adapted({ path, repro }: SavedRepro, scenario: Scenario, given: Repro['
  * @throws ConfigError if a file is no repro of a failure, or does not fit the scenario.
  */
 export function readSavedRepros(
-  { from = [], out }: { readonly from?: readonly string[] | undefined; readonly out: string },
+  args: Caller & { readonly from?: readonly string[] | undefined; readonly out: string },
   scenario: Scenario,
   given: Repro['params'],
   notify: Note,
 ): readonly SavedRepro[] {
   const note: Note = (line) => notify(printable(line));
-  const all = from.flatMap((word) => reprosAt(reproPath(word, out), scenario.name, note));
-  const saved = all.map((one) => adapted(one, scenario, given, note));
+  const all = (args.from ?? []).flatMap((word) => reprosAt(reproPath(word, args.out), scenario.name, args, note));
+  const saved = all.map((one) => adapted(one, scenario, given, args, note));
   for (const { path, repro } of saved) {
     const params = Object.entries(changedParams(scenario, repro.params)).map(([name, value]) => `${name}=${value}`);
     const check = repro.finding?.check ?? repro.violated.join(', ');

@@ -43,7 +43,7 @@ function acceptedLines(entry: NonNullable<WarningReview['accepted']>[number], op
   return [
     `${name}${absence}: ${oneLine(reason)}`,
     ...lines,
-    ...(more > 0 ? [`and ${more} more, which --json lists`] : []),
+    ...(more > 0 ? [`and ${more} more, which the JSON report lists`] : []),
   ];
 }
 

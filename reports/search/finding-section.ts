@@ -33,7 +33,7 @@ import {
 import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
 import { acceptanceOf } from './known-texts.ts';
 import { regressionOf } from './regression-text.ts';
-import type { FindingEntry } from './search-entry.ts';
+import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import type { GroupEntry } from './failure-groups.ts';
 import { triggerBlocks } from './trigger-table.ts';
 
@@ -45,16 +45,16 @@ const MOST_ENTRIES = 3;
 const MOST_LINES = 70;
 
 /** Beside a worse failure, missed SLOs are only a table in the terminal. */
-export function findingSections(groups: readonly GroupEntry[], summary: SearchSummary): readonly Section[] {
+export function findingSections(groups: readonly GroupEntry[], search: SearchEntry): readonly Section[] {
   let lines = 0;
   return groups.map((group, i) => {
     const { finding, steps = [], evidence = [] } = group.example;
     lines += steps.reduce((sum, { changes }) => sum + 1 + changes.length, evidence.length);
-    return findingSection(group, i === 0 || (i < MOST_EXAMPLES && lines <= MOST_LINES && !isSloMiss(finding)), summary);
+    return findingSection(group, i === 0 || (i < MOST_EXAMPLES && lines <= MOST_LINES && !isSloMiss(finding)), search);
   });
 }
 
-function findingSection(group: GroupEntry, isFull: boolean, summary: SearchSummary): Section {
+function findingSection(group: GroupEntry, isFull: boolean, { summary, isForTest = false }: SearchEntry): Section {
   const { id, title, example, entries } = group;
   const { finding, replayCommand, page, pagePath, steps = [], evidence = [] } = example;
   const source = sourceLineOf(evidence);
@@ -90,12 +90,12 @@ function findingSection(group: GroupEntry, isFull: boolean, summary: SearchSumma
       ...details(
         listBlock('docker', example.isCompose ? dockerTexts(finding.schedule) : []),
         ...inevitabilityBlocks(finding),
-        caveatBlock('note', endedText(finding)),
-        snippetBlock('test', regressionOf(finding, example)),
+        caveatBlock('note', endedText(finding, { isForTest })),
+        snippetBlock('test', regressionOf(finding, { ...example, isForTest })),
       ),
       ...joinedViolations(group),
       ...triggerBlocks(group),
-      acceptBlock(group, summary),
+      acceptBlock(group, summary, isForTest),
     ],
   };
 }
@@ -119,7 +119,7 @@ function joinedViolations({ entries, checks, example: { finding: example } }: Gr
   ];
 }
 
-function acceptBlock({ entries, example: { finding } }: GroupEntry, summary: SearchSummary): Block {
+function acceptBlock({ entries, example: { finding } }: GroupEntry, summary: SearchSummary, isForTest: boolean): Block {
   const snippet = acceptanceOf(
     entries.map((one) => one.finding),
     summary,
@@ -128,7 +128,9 @@ function acceptBlock({ entries, example: { finding } }: GroupEntry, summary: Sea
     const isOutOfRuns = finding.minimising.ended === 'budget' && finding.patterns !== undefined;
     return listBlock(
       'accept',
-      isOutOfRuns ? 'finding the faults for its entry needs shrinking with a larger --budget' : [],
+      isOutOfRuns
+        ? `finding the faults for its entry needs shrinking with a larger ${isForTest ? 'budget, which only the command has' : '--budget'}`
+        : [],
     );
   }
   // The last line is a comment, so that it can be pasted with the others.

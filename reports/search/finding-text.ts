@@ -81,15 +81,18 @@ export const momentText = ({ at }: Pick<Finding, 'at'>): string =>
 const BESIDE = 4;
 
 /** Says what shrinking left undone, and whether it reduced the load. Returns undefined if there is nothing to note. */
-export function endedText({ minimising, schedule }: Finding): string | undefined {
+export function endedText({ minimising, schedule }: Finding, { isForTest = false } = {}): string | undefined {
   const { load } = minimising;
   const reduced = load && `shrinking reduced the load from ${counted(load.from, 'operation')} to ${load.to}`;
   // A schedule without faults is minimal.
-  const effort = schedule.length === 0 ? undefined : effortText(minimising);
+  const effort = schedule.length === 0 ? undefined : effortText(minimising, isForTest);
   return [effort, reduced].filter((text) => text !== undefined).join('; ') || undefined;
 }
 
-function effortText({ ended, runs, steps = {}, budget, onlyRemoves }: Finding['minimising']): string | undefined {
+function effortText(
+  { ended, runs, steps = {}, budget, onlyRemoves }: Finding['minimising'],
+  isForTest: boolean,
+): string | undefined {
   const caveat = 'the schedule may not be minimal';
   if (ended === 'stopped')
     return runs <= BESIDE && Object.keys(steps).length === 0
@@ -98,11 +101,11 @@ function effortText({ ended, runs, steps = {}, budget, onlyRemoves }: Finding['m
   if (ended === 'done')
     return (
       onlyRemoves &&
-      `with a budget of ${counted(budget ?? runs, 'run')}, shrinking only removes faults; --budget 300 also shrinks durations and the load`
+      `with a budget of ${counted(budget ?? runs, 'run')}, shrinking only removes faults${isForTest ? '' : '; --budget 300 also shrinks durations and the load'}`
     );
   if (budget === undefined ? runs <= BESIDE : budget === 0) return undefined;
   const size = budget === undefined ? '' : ` of ${budget}`;
-  return `shrinking used up its budget${size} (${counted(runs, 'run')}, including verification; --budget sets it): ${caveat}`;
+  return `shrinking used up its budget${size} (${counted(runs, 'run')}, including verification${isForTest ? '' : '; --budget sets it'}): ${caveat}`;
 }
 
 /** Formats the counts of verdicts: `20 schedules: 11 held, 9 violated`. */

@@ -88,12 +88,19 @@ function designFields(fault: Fields): Fields | undefined {
 }
 
 /** `isDesign` selects YAML. Faults that the file cannot hold, as in a Compose file, are JSON for `--faults`. */
-export function regressionText(test: RegressionTest, isDesign = false, isCompose = false): RegressionText {
+export function regressionText(
+  test: RegressionTest,
+  isDesign = false,
+  isCompose = false,
+  isForTest = false,
+): RegressionText {
   const { seed, params = {}, differsBecause } = test;
   const why = differsBecause === undefined ? '' : `${differsBecause}; instead, `;
   const faults = withReadableTimes(test.faults) as readonly Fields[];
-  const flags = Object.entries(params).map(([name, value]) => ` --param ${name}=${String(value)}`);
-  const advice = `${why}to pin this one run, paste into a copy of the scenario${flags.length === 0 ? '' : `, and run it with${flags.join('')}`}`;
+  const flags = Object.entries(params).map(
+    ([name, value]) => ` ${isForTest ? 'the parameter' : '--param'} ${name}=${String(value)}`,
+  );
+  const advice = `${why}to pin this one run, paste into a copy of the scenario${flags.length === 0 ? '' : `, and run it with${flags.join(isForTest ? ' and' : '')}`}`;
   if (!isDesign && !isCompose) {
     const calls = faults.map((fault) => `  ${constructorCall(fault)},`);
     const list = calls.length === 0 ? ['faults: () => [],'] : ['faults: () => [', ...calls, '],'];
@@ -101,6 +108,7 @@ export function regressionText(test: RegressionTest, isDesign = false, isCompose
   }
   const entries = faults.map(designFields);
   if (isCompose || entries.includes(undefined)) {
+    if (isForTest) return { advice: `${why}keep the repro, and pass its path as assertHolds.from`, lines: [] };
     const options = `${seed === undefined ? '' : ` --seed ${seed}`}${flags.join('')}`;
     return {
       advice: `${why}to pin this one run, save these faults, and run it with${options} --faults <file>`,
@@ -126,9 +134,9 @@ export interface ScenarioFormat {
 /** Returns the regression test of a finding, or the reason why it has none. Older search files have neither. */
 export function regressionOf(
   { regression, noRegression, repro }: Finding,
-  { isDesign, isCompose }: ScenarioFormat = {},
+  { isDesign, isCompose, isForTest }: ScenarioFormat & { readonly isForTest?: boolean } = {},
 ): RegressionText | undefined {
-  if (regression !== undefined) return regressionText(regression, isDesign, isCompose);
+  if (regression !== undefined) return regressionText(regression, isDesign, isCompose, isForTest);
   if ((repro?.sequences ?? repro?.experiment) !== undefined) return undefined;
   return noRegression === undefined ? undefined : { advice: `nothing to paste, because ${noRegression}`, lines: [] };
 }

@@ -30,6 +30,8 @@ export interface SearchEntry {
    * @defaultValue `false`
    */
   readonly isCompose?: boolean;
+  /** @internal Whether a test shows the report, so that its advice cannot use flags. */
+  readonly isForTest?: boolean | undefined;
   /** How much of the planned search ran. Absent if that is unknown. */
   readonly extent?: SearchExtent;
   /** The parameters that differ from their defaults, as the user typed them. */

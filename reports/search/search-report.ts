@@ -52,7 +52,7 @@ export function searchReport(entry: SearchEntry): Report {
     overview,
     title: `search: ${summary.scenario}`,
     sections: [
-      ...findingSections(groups, summary),
+      ...findingSections(groups, entry),
       ...knownSections(summary),
       ...determinismSections(entry),
       ...(summary.strategy === 'systematic' ? [callSection(calls)] : []),
@@ -89,13 +89,17 @@ const knownSections = (summary: SearchSummary): readonly Section[] =>
 const fieldRow = ({ field }: { readonly field?: string }): string[] =>
   field === undefined ? [] : [`state          ${field}`];
 
-function determinismSections({ summary: { notReproduced, coverage }, determinism }: SearchEntry): readonly Section[] {
+function determinismSections({
+  summary: { notReproduced, coverage },
+  determinism,
+  isForTest,
+}: SearchEntry): readonly Section[] {
   const { checked = 0, diverged = [] } = determinism ?? {};
   const [first] = diverged;
   const remarks: string[] = [];
   if (notReproduced.length > 0)
     remarks.push(
-      `the failure in schedule ${truncatedList(notReproduced.map(String))} did not reproduce${determinism ? '' : '; use --check-determinism to find the divergence'}`,
+      `the failure in schedule ${truncatedList(notReproduced.map(String))} did not reproduce${determinism || isForTest ? '' : '; use --check-determinism to find the divergence'}`,
     );
   if (coverage.unrepeatable)
     remarks.push(`${counted(coverage.unrepeatable, 'schedule')} gave different results in two runs`);

@@ -12,7 +12,7 @@ import { exampleBudget, hasPrograms, type InvestigationBudget } from './trials/s
 import type { Repeat } from './trials/trial-runs.ts';
 import type { Trial } from './trials/trial.ts';
 
-interface ScheduleOptions extends Omit<Evaluating, 'keep' | 'counter'> {
+export interface ScheduleOptions extends Omit<Evaluating, 'keep' | 'counter'> {
   readonly known?: readonly FindingIdentity[] | undefined;
   /** Called before each run that distinguishes a known finding from a new one. */
   readonly beforeRerun?: (trial: Trial) => void;

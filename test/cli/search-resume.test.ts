@@ -104,7 +104,7 @@ test('a search of programs has a time limit, only confirms with --no-shrink, and
   const { err, file } = await search(line);
   expect(err).toContain('time limit 5m');
   expect(file.extraRuns).toBeLessThanOrEqual(4);
-  expect(file.findings.map(endedText)).toEqual([undefined]);
+  expect(file.findings.map((finding) => endedText(finding))).toEqual([undefined]);
   expect((await search(`${line} --resume`)).file).toEqual(file);
   write('app.cjs', APP.replace('tea', 'milk'));
   expect(await search(`${line} --resume`)).toMatchObject({

@@ -199,7 +199,15 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/hosting/',
     'services/base/',
   ],
-  entries: ['sim/index.ts', 'sim/check/final-state.ts', 'reports/', 'programs/', 'services/', 'harness/'],
+  entries: [
+    'sim/search/strategies/strategy.ts',
+    'sim/index.ts',
+    'sim/check/final-state.ts',
+    'reports/',
+    'programs/',
+    'services/',
+    'harness/',
+  ],
   harness: [
     'sim/',
     'models/base/yaml-data.ts',

@@ -23,6 +23,8 @@ import { timeLeft, type SearchPlan } from '../../../harness/search/search-plan.t
 import { SearchPool } from './search-pool.ts';
 import type { Experimented } from '../base/search-task.ts';
 import type { Workers } from '../base/workers.ts';
+import { CALLER } from '../../host/caller.ts';
+import { optionName } from '../../../harness/host/option-names.ts';
 
 export interface ExperimentObserver {
   /** Saves the results. It is called periodically, and for each new finding before that is reported. */
@@ -36,7 +38,7 @@ export interface ExperimentObserver {
 /** The share of the time after the exploration that the experiments get, if schedules follow them. */
 const TIME_SHARE = 0.7;
 
-const BAILED = 'the search stopped at its first failure (--bail)';
+const BAILED = `the search stopped at its first failure${CALLER.isForTest ? '' : ' (--bail)'}`;
 
 export class ExperimentRun {
   /** It is undefined if the search has no experiments. */
@@ -102,7 +104,7 @@ export class ExperimentRun {
     const share = this.plan.schedules === 0 ? 1 : TIME_SHARE;
     const timeUp = (): void => {
       this.isOutOfTime = this.wanted().length > 0;
-      this.stop('the experiments used up their share of the time limit (--time)');
+      this.stop(`the experiments used up their share of the time limit (${optionName(CALLER, 'time')})`);
     };
     const timer = time === undefined ? undefined : setTimeout(timeUp, share * time);
     this.isRunning = true;

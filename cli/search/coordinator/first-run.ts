@@ -24,6 +24,8 @@ import type { SearchPool } from './search-pool.ts';
 import type { Baseline } from '../base/search-task.ts';
 import { savedExploration, saveExploration, type Exploration } from '../files/exploration-file.ts';
 import { isEdited, parseSequenceFile, sequenceFileText } from '../files/sequence-file.ts';
+import { CALLER } from '../../host/caller.ts';
+import { optionName } from '../../../harness/host/option-names.ts';
 
 /** An exploration sends the requests of many schedules, so it may take this many times as long as one. */
 const PATIENCE = 10;
@@ -90,7 +92,7 @@ async function baselineOf(pool: SearchPool, limit: number, deadline = Infinity):
     if (error instanceof LostWorker && isLate())
       throw new Exit(
         ExitCode.undecided,
-        'no write was tested, because the exploration used up the time limit. Raise --time, or exclude operations from the load',
+        `no write was tested, because the exploration used up the time limit. Raise ${optionName(CALLER, 'time')}, or exclude operations from the load`,
       );
     // The search itself reports a run that is slow or hangs.
     if (error instanceof LostWorker) return {};
@@ -116,7 +118,7 @@ export async function runFirst(
     for (const line of run ? reportOf(run, plan) : []) err(line);
     return {};
   }
-  checkWritable(out, '--out');
+  checkWritable(out, optionName(CALLER, 'out'));
   const name = `${one.scenario.name}.sequences.yaml`;
   const committed = join(dirname(one.file ?? ''), name);
   const path = existsSync(committed) ? committed : join(out, name);
@@ -134,7 +136,9 @@ export async function runFirst(
     const baseline = await baselineOf(pool, PATIENCE * limit, began + time);
     exploration = baseline.run && explorationOf(withoutFollowedAdvice(baseline.run, ownRoutes), plan);
     if (baseline.isCutShort === true)
-      err('The exploration has used its share of the time limit. Raise --time to reach more writes');
+      err(
+        `The exploration has used its share of the time limit. Raise ${optionName(CALLER, 'time')} to reach more writes`,
+      );
     else if (exploration !== undefined) saveExploration(recordPath, { one, params, ownRoutes }, exploration, baseline);
   }
   if (exploration !== undefined && !isUsers && (!isReused || text !== exploration.text))

@@ -62,7 +62,7 @@ export class SearchRun implements Interruptible {
   readonly mixed: Spaces;
   /** The SLOs whose misses are not each shrunk. */
   private readonly objectives: readonly string[];
-  private readonly subject: SearchSubject;
+  readonly subject: SearchSubject;
   /** They stay available after `run`, until `end` is called. */
   readonly workers: Workers;
   private readonly stopFlag = new Int32Array(new SharedArrayBuffer(4));
@@ -120,12 +120,6 @@ export class SearchRun implements Interruptible {
     if (plan.explored !== undefined && shard.number === 1) this.coordinator.tally.coverage = plan.explored;
     this.workers = plan.workersFor?.(this.setting) ?? new SearchPool(this.setting, plan.jobs);
     this.experiments = new ExperimentRun(plan, this.workers, observer);
-  }
-
-  /** Whether any fault of the profiles applies to any node, unless the scenario spares some. */
-  get hasTargets(): boolean {
-    const { reach, restrictions } = this.subject;
-    return [...Object.values(reach), restrictions?.sparedNodes ?? []].some(({ length }) => length > 0);
   }
 
   get progress(): Omit<SearchProgressInfo, 'elapsedMs'> {

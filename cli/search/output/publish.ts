@@ -6,11 +6,8 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Finding } from '../../../sim/index.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
-import { runFields, runsOf } from '../../../sim/search/results/summary.ts';
-import { countsIn } from '../../../sim/search/trials/run-counter.ts';
 import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../../reports/index.ts';
-import { commandFor } from '../../../harness/load/command-text.ts';
 import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import { withPageEngine } from '../../html/engine.ts';
@@ -20,6 +17,7 @@ import type { SearchPool } from '../coordinator/search-pool.ts';
 import type { SearchFile } from '../../../harness/search/search-file.ts';
 import { runCommand, type ResultFiles, type KeptFinding } from '../../../harness/search/result-files.ts';
 import { withHostGuard } from '../../host/host-guard.ts';
+import { commandWith, entryOf, withReportRuns } from '../../../harness/search/search-results.ts';
 
 /** The threads that ran a search, and the wall-clock timeout of one run in milliseconds. */
 export interface WarmWorkers {
@@ -86,12 +84,6 @@ function earlyReportOf({ finding, base, replayCommand }: KeptFinding, files: Res
   return existsSync(pagePath) ? { finding, replayCommand, ...report, pagePath } : undefined;
 }
 
-const commandWith = (
-  { seed, schedule }: { readonly seed: string; readonly schedule: readonly unknown[] },
-  one: LoadedScenario,
-  { changed = {} }: SearchFile,
-): string => commandFor(one, { seed, params: changed, faults: JSON.stringify(schedule) });
-
 /** If `one` is undefined, the scenario is not available and the findings get no reports. */
 export async function publish(
   file: SearchFile,
@@ -127,12 +119,7 @@ export async function publish(
       triggerCommands,
     });
   }
-  const diverged = findings.filter(({ hasDiverged }) => hasDiverged).map(({ finding }) => finding.index);
-  const counted = {
-    ...file,
-    notReproduced: [...new Set([...file.notReproduced, ...diverged])],
-    ...runFields(runsOf(file), ...findings.map(countsIn)),
-  };
+  const counted = withReportRuns(file, findings);
   files.write(counted);
   const paged = entryOf(counted, one, findings, warnings);
   writeSearch(folder, name, { ...paged, ...caveats });
@@ -150,32 +137,4 @@ export function unpublished(file: SearchFile, one: LoadedScenario | undefined): 
     replayCommand: runCommand(finding, JSON.stringify(finding.broken ? finding.schedule : finding.drawn), one, file),
   });
   return entryOf(file, one, file.findings.map(unsaved), file.experiments?.warnings.map(unsaved) ?? []);
-}
-
-function entryOf(
-  file: SearchFile,
-  one: LoadedScenario | undefined,
-  findings: readonly FindingEntry[],
-  warnings: readonly FindingEntry[],
-): SearchEntry {
-  const { unexamined, determinism, changed, parts } = file;
-  const planned = parts.map((part) => part.planned ?? NaN).reduce((sum, one) => sum + one, 0);
-  return {
-    summary: file,
-    findings,
-    warnings,
-    warningCommands: (file.coverage.workWarnings ?? []).flatMap((example) =>
-      one === undefined ? [] : commandWith(example, one, file),
-    ),
-    isCompose: formatOf(one).isCompose === true,
-    unexamined,
-    extent: {
-      ...(Number.isNaN(planned) ? {} : { planned }),
-      interrupted: parts.some(({ interrupted = false }) => interrupted),
-      shards: parts.length,
-      of: parts[0]?.of ?? 1,
-    },
-    ...(changed === undefined ? {} : { changed }),
-    ...(determinism === undefined ? {} : { determinism }),
-  };
 }

@@ -22,6 +22,7 @@ import {
 import { publish, searchReportPath, unpublished, type WarmWorkers } from './publish.ts';
 import type { SearchFile } from '../../../harness/search/search-file.ts';
 import type { ResultFiles } from '../../../harness/search/result-files.ts';
+import { CALLER, OUTLINE_FILE } from '../../host/caller.ts';
 
 export interface Outputs {
   readonly files: ResultFiles;
@@ -72,10 +73,8 @@ export async function deliverSearch(
 }
 
 function printSearch(entry: SearchEntry, reporters: readonly Reporter[], terminal: Terminal): void {
-  // `assertHolds` asks for the outline in a file, because it shows the terminal's report to its user.
-  const handOver = process.env['ORRERY_OUTLINE_FILE'];
-  if (handOver !== undefined) writeAtomically(handOver, JSON.stringify(searchOutline(entry)));
-  printFormats(searchFormats(entry), reporters, terminal);
+  if (OUTLINE_FILE !== undefined) writeAtomically(OUTLINE_FILE, JSON.stringify(searchOutline(entry)));
+  printFormats(searchFormats({ ...entry, ...CALLER }), reporters, terminal);
 }
 
 /** Prints or writes the findings for each reporter. */

@@ -1,5 +1,4 @@
 /** The search worker. The pool starts it; it loads the scenario once and then runs one task at a time. */
-import { warning } from '../../../sim/base/warning.ts';
 import {
   ConfigError,
   nemesisOf,
@@ -11,7 +10,6 @@ import {
   type RunResult,
   type Scenario,
   type SearchSpace,
-  type Trial,
 } from '../../../sim/internal.ts';
 import { LastingStateError } from '../../../sim/run/lasting-state.ts';
 import { inOwnTurn } from '../../../sim/async/own-turn.ts';
@@ -23,14 +21,13 @@ import { preferringNew } from '../../../sim/search/known/prefer-new.ts';
 import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import { spacesOf, type Spaces } from '../../../sim/search/repros/neighbourhood.ts';
 import type { PilotProgress } from '../../../sim/search/strategies/sources.ts';
-import { investigateFailure, runSchedule, trialAt, type InvestigationRequest } from '../../../sim/search/tasks.ts';
+import { investigateFailure, trialAt, type InvestigationRequest } from '../../../sim/search/tasks.ts';
 import type { RunCounts } from '../../../sim/search/trials/run-counter.ts';
 import { attempt, optionsOf } from '../../../sim/search/trials/trial.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { messageOf } from '../../../harness/host/error-location.ts';
 import { Exit } from '../../host/exit-codes.ts';
 import { listingState } from '../../../sim/run/digest-of.ts';
-import { divergentFieldOf } from '../../../sim/search/trials/determinism.ts';
 import { withHostWrappers } from '../../../sim/world/host-calls.ts';
 import { rejectUnhandled, withHostGuard } from '../../host/host-guard.ts';
 import { postNote, serve, watched } from '../../host/run-activity.ts';
@@ -57,6 +54,8 @@ import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
 import type { Heartbeat } from '../../host/watchdog.ts';
 import { withLocatedWarnings } from './route-warnings.ts';
 import { sequencesFor } from '../../../sim/search/strategies/choose-sequences.ts';
+import { CALLER } from '../../host/caller.ts';
+import { DivergenceWatch } from '../../../harness/search/divergence-watch.ts';
 
 /** The settings and the heartbeat of the current task. */
 let setting: SearchSetting;
@@ -190,23 +189,9 @@ function searchOf(loaded: Scenario): Spaces {
 
 const publish: PilotProgress = (faults) => pulse.publish(faults);
 
-/** A worker gives each kind of warning only once, so that other warnings keep their place. */
-const warned = new Set<'schedule' | 'field'>();
-
-function warnOfDivergence(seed: string): void {
-  const message = `the schedule with seed ${seed} gave different results in two runs, so the scenario may not be deterministic. --check-determinism compares a sample of the schedules event by event`;
-  if (!warned.has('schedule')) observer.warn(warning('unrepeatable-schedule', seed, message));
-  warned.add('schedule');
-}
-
-/** Names the field of the state in which two runs of a trial differ. Programs have no such fields. */
-function warnOfField({ scenario }: SearchSpace, trial: Trial): void {
-  if (warned.has('field') || hasPrograms()) return;
-  warned.add('field');
-  const field = divergentFieldOf(scenario, optionsOf(trial));
-  if (field !== undefined)
-    observer.warn(warning('unrepeatable-schedule', trial.seed, `two runs with seed ${trial.seed} differ: ${field}`));
-}
+let watch: DivergenceWatch | undefined;
+const divergenceWatch = (): DivergenceWatch =>
+  (watch ??= new DivergenceWatch((one) => observer.warn(one), { ...CALLER, hasPrograms: hasPrograms() }));
 
 function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Schedules {
   const began = performance.now();
@@ -220,21 +205,17 @@ function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Sche
 }
 
 function outcomeAt(space: SearchSpace, index: number): TriagedOutcome {
-  let isUnrepeatable = false;
-  const outcome = runSchedule(space, index, {
+  const outcome = divergenceWatch().runSchedule(space, index, {
     progress: publish,
     withhold: () => pulse.publish(undefined),
     needsDigest: setting.needsDigests === true,
-    diverged: (isRepeated) => (isRepeated ? (isUnrepeatable = true) : warnOfDivergence(space.seedAt(index))),
     known: setting.known,
     beforeRerun({ faults }) {
       pulse.beat();
       publish(faults);
     },
   });
-  if (isUnrepeatable) warnOfField(space, space.trialOf(outcome));
-  const { coverage } = withLocatedWarnings(outcome, space);
-  return { ...outcome, coverage: isUnrepeatable ? { ...coverage, unrepeatable: 1 } : coverage };
+  return { ...outcome, coverage: withLocatedWarnings(outcome, space).coverage };
 }
 
 function lookInto(loaded: Scenario, request: InvestigationRequest): Investigation {
@@ -251,7 +232,7 @@ function lookInto(loaded: Scenario, request: InvestigationRequest): Investigatio
     progress: (best) => post({ best }),
     publish,
     repeat: isRecorded ? (earlier) => recordAgain(earlier, loaded) : undefined,
-    vanished: (trial) => warnOfField(space, trial),
+    vanished: (trial) => divergenceWatch().warnOfField(space, trial),
   });
   return { begun: true, ...investigated };
 }

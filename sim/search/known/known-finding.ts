@@ -100,8 +100,8 @@ const TEXTS = {
   check: 'the name of a check',
   violation: 'the kind of violation that the search prints; omit the key to accept every kind',
   warning: 'the code of a warning, such as lost-work',
-  subject: 'the subject of the warning as --strict prints it, such as db',
-  cause: 'the cause of the warning as --strict prints it; omit the key to accept every cause',
+  subject: 'the subject of the warning as `orrery search FILE --strict` prints it, such as db',
+  cause: 'the cause of the warning as `orrery search FILE --strict` prints it; omit the key to accept every cause',
   reason: 'the reason why this finding is accepted, such as a link to its ticket',
 };
 const KEYS = ['scenario', 'check', 'violation', 'data', 'faults', 'reason'];

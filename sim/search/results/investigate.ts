@@ -94,7 +94,7 @@ export interface Investigated {
 }
 
 const INSTANTS = 9;
-const OUT_OF_RUNS = 'the analysis used up its runs; raise --budget';
+const OUT_OF_RUNS = 'the analysis used up its budget of runs';
 const ONLY_TRIGGER = 'another finding is the example of its group';
 const NEEDS_REQUESTS = "its faults need the repro's requests, which pasted faults cannot set";
 

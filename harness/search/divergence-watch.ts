@@ -1,0 +1,53 @@
+/** Notices schedules that give different results in two runs, which invalidates a search. */
+import { warning, type Warning } from '../../sim/base/warning.ts';
+import type { SearchSpace, Trial } from '../../sim/internal.ts';
+import type { TriagedOutcome } from '../../sim/search/known/triage.ts';
+import { runSchedule, type ScheduleOptions } from '../../sim/search/tasks.ts';
+import { divergentFieldOf } from '../../sim/search/trials/determinism.ts';
+import { optionsOf } from '../../sim/search/trials/trial.ts';
+import type { Caller } from '../host/option-names.ts';
+
+type Setting = Caller & { readonly hasPrograms?: boolean };
+
+export class DivergenceWatch {
+  private readonly warn: (warning: Warning) => void;
+  private readonly setting: Setting;
+  /** Each kind of warning is given only once, so that other warnings keep their place. */
+  private readonly warned = new Set<'schedule' | 'field'>();
+
+  constructor(warn: (warning: Warning) => void, setting: Setting) {
+    this.warn = warn;
+    this.setting = setting;
+  }
+
+  /** Runs a schedule, and counts it in its coverage if it cannot be repeated. */
+  runSchedule(space: SearchSpace, index: number, options: Omit<ScheduleOptions, 'diverged'>): TriagedOutcome {
+    let isUnrepeatable = false;
+    const outcome = runSchedule(space, index, {
+      ...options,
+      diverged: (isRepeated) => (isRepeated ? (isUnrepeatable = true) : this.warnOfSchedule(space.seedAt(index))),
+    });
+    if (!isUnrepeatable) return outcome;
+    this.warnOfField(space, space.trialOf(outcome));
+    return { ...outcome, coverage: { ...outcome.coverage, unrepeatable: 1 } };
+  }
+
+  /** Names the field of the state in which two runs of a trial differ. Programs have no such fields. */
+  warnOfField({ scenario }: SearchSpace, trial: Trial): void {
+    if (this.warned.has('field') || this.setting.hasPrograms) return;
+    this.warned.add('field');
+    const field = divergentFieldOf(scenario, optionsOf(trial));
+    if (field !== undefined)
+      this.warn(warning('unrepeatable-schedule', trial.seed, `two runs with seed ${trial.seed} differ: ${field}`));
+  }
+
+  private warnOfSchedule(seed: string): void {
+    if (this.warned.has('schedule')) return;
+    this.warned.add('schedule');
+    const advice = this.setting.isForTest
+      ? ''
+      : '. --check-determinism compares a sample of the schedules event by event';
+    const message = `the schedule with seed ${seed} gave different results in two runs, so the scenario may not be deterministic${advice}`;
+    this.warn(warning('unrepeatable-schedule', seed, message));
+  }
+}
