@@ -1,6 +1,6 @@
 /**
  * Runs `orrery search` from a test: in a child process for a file, and in the test's process for a scenario object. The
- * call is synchronous, so a test cannot pass because of a missing `await`.
+ * call is synchronous wherever that is possible.
  */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -15,6 +15,9 @@ import { ConfigError, type Scenario } from '../sim/index.ts';
 import { withSlashes } from '../programs/os/base/host-paths.ts';
 import { inBuild } from '../programs/os/base/in-build.ts';
 import { searchesOf, type AssertHoldsOptions, type Settings } from './assert-holds-options.ts';
+import { rejectBun } from '../sim/async/runtime.ts';
+import { isInOwnTurn } from '../sim/async/host-process.ts';
+import { mustAwait } from './must-await.ts';
 
 export type { AssertHoldsOptions };
 
@@ -35,24 +38,47 @@ const VERDICTS: Readonly<Partial<Record<ReportStatus, string>>> = {
 /**
  * Searches a scenario for a failure, as `orrery search --bail` does. It takes a scenario object, or the path of a scenario
  * file, YAML design or Compose file. A relative path starts at the working directory. If the search passes, its warnings go
- * to `console.warn`. For an object with async nodes, call it in `inOwnTurn`. Import it from
- * `orrery/test`, which does not load the runtimes of programs.
+ * to `console.warn`. Import it from `orrery/test`, which does not load the runtimes of programs.
+ *
+ * For an object with async nodes, a call in a test returns a promise. Return or await it at once, or the test run fails. Every
+ * other call is synchronous and returns nothing, including one inside `inOwnTurn`.
  * @throws Error unless the search ends without a failure. The message has the steps of the shrunk failure, how to replay
  * it and the path of its HTML report, or the reason why the search was undecided or could not run.
  */
-export function assertHolds(scenario: Scenario | string | URL, options: AssertHoldsOptions = {}): void {
+export function assertHolds<T extends Scenario | string | URL>(
+  scenario: T,
+  options?: AssertHoldsOptions,
+): T extends Scenario ? void & Promise<void> : void;
+export function assertHolds(scenario: Scenario | string | URL, options: AssertHoldsOptions = {}): Promise<void> | void {
+  rejectBun();
   const searches = searchesOf(options);
-  if (!isScenario(scenario)) return searches.forEach((settings) => assertFilePasses(scenario, settings));
-  searches.map((settings) => planFor(scenario, settings)).forEach(assertObjectPasses);
+  const errorOf = errorsAtCall();
+  const assertPassed = (lines: Failure): void => {
+    if (lines !== undefined) throw errorOf(lines.join('\n').trimEnd());
+  };
+  if (!isScenario(scenario)) return searches.forEach((settings) => assertPassed(searchFile(scenario, settings)));
+  const plans = searches.map((settings) => planFor(scenario, settings));
+  const search = (): void => plans.forEach((plan) => assertPassed(searchObject(plan)));
+  if (!plans.some(({ hasAsyncNodes }) => hasAsyncNodes) || isInOwnTurn()) return search();
+  const problem = `${scenario.name} was not searched: it has async nodes, so assertHolds returned a promise, which was not awaited`;
+  return mustAwait(
+    search,
+    errorOf(`${problem}. Return or await it at once, as in test('…', () => assertHolds(scenario))`),
+  );
 }
+
+/** The lines of an error message, or undefined if the search has passed. */
+type Failure = readonly string[] | undefined;
 
 const isScenario = (value: unknown): value is Scenario =>
   typeof (value as Partial<Scenario> | null | undefined)?.build === 'function';
 
-function fail(lines: readonly string[]): never {
-  const failure = new Error(lines.join('\n').trimEnd());
-  Error.captureStackTrace(failure, assertHolds);
-  throw failure;
+/** Returns a function that creates errors with the stack of the current call of `assertHolds`, even in a later turn. */
+function errorsAtCall(): (message: string) => Error {
+  const call = new Error();
+  Error.captureStackTrace(call, assertHolds);
+  const frames = (call.stack ?? '').split('\n').slice(1);
+  return (message) => Object.assign(new Error(message), { stack: [`Error: ${message}`, ...frames].join('\n') });
 }
 
 const warningLines = (outline: Outline | undefined): readonly string[] =>
@@ -67,25 +93,25 @@ function planFor(scenario: Scenario, settings: Settings): InProcessPlan {
   return planInProcess(scenario, { params: {}, out: 'orrery-report', ...settings });
 }
 
-function assertObjectPasses(plan: InProcessPlan): void {
+function searchObject(plan: InProcessPlan): Failure {
   const entry = searchInProcess(
     plan,
     (path) => `assertHolds(scenario, { from: ${JSON.stringify(withSlashes(path))} })`,
   );
   const outline = searchOutline(entry);
-  if (outline.status === 'passed') return warningLines(outline).forEach((line) => console.warn(line));
+  if (outline.status === 'passed') return void warningLines(outline).forEach((line) => console.warn(line));
   const headline = `${plan.one.scenario.name} ${VERDICTS[outline.status] ?? 'could not be searched'}`;
-  fail([headline, `seed ${entry.summary.seed}`, ...warningLines(outline), searchText(entry)]);
+  return [headline, `seed ${entry.summary.seed}`, ...warningLines(outline), searchText(entry)];
 }
 
-function assertFilePasses(file: string | URL, { scenario, ...settings }: Settings): void {
+function searchFile(file: string | URL, { scenario, ...settings }: Settings): Failure {
   const target = `${pathOf(file)}${scenario === undefined ? '' : `#${scenario}`}`;
   const command = inBuild('cli/orrery.js');
   if (command === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
   const args = [command, 'search', target, '--bail', '--no-color', ...flagsOf(settings)];
   const { status, signal, error, stdout, stderr, outline } = runSearch(args);
   if (error !== undefined) throw error;
-  if (status === 0) return warningLines(outline).forEach((line) => console.warn(line));
+  if (status === 0) return void warningLines(outline).forEach((line) => console.warn(line));
   // An error of the command can follow its report.
   const verdict = outline && [1, 3, 5].includes(status ?? 0) ? VERDICTS[outline.status] : undefined;
   const headline = `${target} ${verdict ?? `could not be searched (${signal ?? `exit code ${status}`})`}`;
@@ -93,7 +119,7 @@ function assertFilePasses(file: string | URL, { scenario, ...settings }: Setting
   const notices = stderr.split('\n').filter((line) => verdict === undefined || /^(seed|warning:) /.test(line));
   // The shell in which the user started the tests does not have the project's commands in its path.
   const findings = stdout.replaceAll(/^( +re(?:play|test) +)orrery /gm, '$1npx orrery ');
-  fail([headline, ...notices, findings]);
+  return [headline, ...notices, findings];
 }
 
 /** The outline is absent if the command ended before its report. */

@@ -7,6 +7,7 @@ import { NODE_FLAGS } from '../../programs/node/realm/node-flags.ts';
 import { runningLoader } from '../boot/running-loader.ts';
 import { hasNodeFlags } from './run-thread.ts';
 import { inspector, isDebugged } from '../../harness/host/debugger.ts';
+import { otherRuntime, requireNode } from '../../sim/async/runtime.ts';
 
 let restarts = false;
 
@@ -47,6 +48,7 @@ export function isNewNotice(line: string): boolean {
  * scenario that has programs.
  */
 export async function ensureNodeFlags(): Promise<void> {
+  requireNode('programs');
   if (!restarts) return;
   // Imported lazily: every command loads this file, and that module pulls in the whole engine.
   const { hasInternals } = await import('../../programs/node/realm/internals.ts');
@@ -55,7 +57,7 @@ export async function ensureNodeFlags(): Promise<void> {
 
 /** Restarts the command before it has loaded the engine, which would be wasted. Under a debugger, it restarts later. */
 export async function restartForCompose(): Promise<void> {
-  if (!hasNodeFlags() && !isDebugged()) await restart();
+  if (!hasNodeFlags() && !isDebugged() && otherRuntime() === undefined) await restart();
 }
 
 async function restart(): Promise<never> {

@@ -139,8 +139,8 @@ function namesFor(runner: Runner, typed: boolean, isModule: boolean): readonly [
 }
 
 /** Returns the npm specifiers of the packages that the test needs, by package name. */
-const testDependencies = ({ runner, typed, jest }: CodePlan): Readonly<Record<string, string>> => ({
-  ...(jest?.typed === false ? {} : { 'fast-check': 'fast-check@4' }),
+const testDependencies = ({ isAsync, runner, typed, jest }: CodePlan): Readonly<Record<string, string>> => ({
+  ...(isAsync || jest?.typed === false ? {} : { 'fast-check': 'fast-check@4' }),
   ...(runner === 'node' ? {} : { [runner]: runner }),
   ...(jest?.typed === true && !jest.hasGlobals ? { '@jest/globals': '@jest/globals' } : {}),
   ...(runner === 'node' && typed ? { '@types/node': '@types/node' } : {}),

@@ -19,7 +19,9 @@ function runWith(elector) {
   symlinkSync(resolve('.'), join(cwd, 'node_modules/orrery'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(cwd, 'elector.js'), compiled(elector));
-  const seeded = text.replace('assertHolds(election)', "assertHolds(election, { seed: '1' })");
+  const seeded = text
+    .replace("'./elector'", "'./elector.js'")
+    .replace('assertHolds(election)', "assertHolds(election, { seed: '1' })");
   writeFileSync(join(cwd, 'election.test.js'), `import { test } from 'node:test';\n${compiled(seeded)}`);
   return spawnSync(process.execPath, ['--test'], { cwd, encoding: 'utf8' });
 }

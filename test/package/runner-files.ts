@@ -124,3 +124,35 @@ test('timers run', async () => {
   const result = await inOwnTurn(() => run(pings(true)));
   if (result.status !== 'held' || result.events < 100) throw new Error(JSON.stringify(result));
 });`;
+
+const COUNTING = `import { always, asyncNodes, defineScenario, holds } from 'orrery';
+import { assertHolds } from 'orrery/test';
+const search = (most) => assertHolds(defineScenario({
+  name: 'counting', question: 'Does it stay low?', duration: '1s', expect: holds(),
+  build: ({ world }) => void asyncNodes(world, 'counter', ['a'], async (node) => node.show(() => ({ count: 1 }))),
+  checks: () => [always('it is low', (view) => !(view.state('a')?.count > most))],
+}), { seed: '1', schedules: 3 });`;
+
+/** Five of its tests pass, and one fails. `rejects(promise, pattern)` comes from the header. */
+export const awaitingTest = (header) => `${header}
+${COUNTING}
+test('returned', () => search(1));
+test('awaited', async () => void (await search(1)));
+test('rejected', () => rejects(search(0), /it is low/));
+test('together', () => Promise.all([search(1), search(1)]));
+test('after other promise jobs and calls', async () => {
+  const first = search(1);
+  await null;
+  await null;
+  await null;
+  await Promise.all([search(1), first]);
+});
+test('violated', () => search(0));`;
+
+/** Its scenario holds, but a test does not wait for that. */
+export const forgetfulTest = (header, rest = '') => `${header}
+${COUNTING}
+test('forgotten', () => {
+  search(1);
+});
+${rest}`;

@@ -1,10 +1,11 @@
 /** Uses the package with each test runner and with Yarn. The projects are folders that share one installation. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../support/folders.ts';
 import { attempt, command, pack } from './commands.ts';
-import { ASYNC_NODE, asyncTest, COUNTER, counterTest } from './runner-files.ts';
+import { ASYNC_NODE, asyncTest, COUNTER, counterTest, awaitingTest, forgetfulTest } from './runner-files.ts';
+import { codeIn } from '../guides/markdown.ts';
 
 const scratch = temporaryFolder('runners');
 
@@ -160,6 +161,81 @@ test.each([
   expect(output).toMatch(/# pass 2\n# fail 1\n|Tests:? +1 failed\W+2 passed/);
   expect(output).toMatch(/UnhandledRejection[^]*Steps:[^]*peer\.mjs:7/);
   expect(output).not.toContain('Unhandled Errors');
+});
+
+const REJECTS = 'const rejects = (promise, pattern) => expect(promise).rejects.toThrow(pattern);';
+const FAKE_ALL = "vi.useFakeTimers({ toFake: ['nextTick', 'queueMicrotask', 'setImmediate', 'setTimeout', 'Date'] });";
+
+describe.each([
+  ['node', "import { mock, test } from 'node:test'; import { rejects } from 'node:assert'; mock.timers.enable();"],
+  ['jest', `${REJECTS} jest.useFakeTimers();`],
+  ['vitest', `import { expect, test, vi } from 'vitest'; ${REJECTS} ${FAKE_ALL}`],
+])('the promise of assertHolds under %s with fake timers', (runner, header) => {
+  function runFiles(name, ...texts) {
+    const files = texts.map((text, i) => [`${i}.test.${runner === 'jest' ? 'js' : 'mjs'}`, text]);
+    const folder = project(`npm/${name}-${runner}`, { ...Object.fromEntries(files), 'babel.config.json': BABEL });
+    const words = {
+      node: [process.execPath, '--test', '--test-reporter=tap'],
+      jest: [bin('jest'), '--testTimeout=300000', '--maxWorkers=2'],
+      vitest: [bin('vitest'), 'run', '--testTimeout=300000', '--pool=threads'],
+    };
+    return runTests(folder, ...words[runner]);
+  }
+
+  test('can be awaited in any usual way', () => {
+    const { output } = runFiles('awaited', awaitingTest(header));
+    expect(output).toMatch(/# pass 5\n# fail 1\n|Tests:? +1 failed\W+5 passed/);
+    expect(output).toContain('counting does not hold');
+    expect(output).not.toContain('not awaited');
+  });
+
+  test.each([
+    ['alone', [forgetfulTest(header)]],
+    ['followed', [forgetfulTest(header, "test('returned', () => search(1));")]],
+    ['beside', [forgetfulTest(header), `${header} test('other', () => {});`]],
+  ])('fails the run if it is not awaited: %s', (name, texts) => {
+    expect(runFiles(name, ...texts)).toMatchObject({ status: 1, output: expect.stringContaining('not awaited') });
+  });
+});
+
+test('the test of the README finds the bug under default ts-jest, and passes with the fix', () => {
+  const { text } = codeIn('README.md', readFileSync('README.md', 'utf8')).find((code) =>
+    code.text.includes('assertHolds('),
+  );
+  const elector = readFileSync('scenarios/async/elector.ts', 'utf8').replace('rechecksTerm: b', 'rechecksTerm?: b');
+  const folder = project('npm/readme', {
+    'election.test.ts': text,
+    'elector.ts': elector.replace('if (rechecksTerm && ', 'if ('),
+  });
+  command(folder, bin('ts-jest'), 'config:init');
+  expect(runTests(folder, bin('jest'))).toMatchObject({ status: 0, output: expect.stringContaining('1 passed') });
+  writeFileSync(join(folder, 'elector.ts'), elector);
+  writeFileSync(join(folder, 'election.test.ts'), text.replace('(election)', "(election, { seed: '1' })"));
+  expect(runTests(folder, bin('jest'))).toMatchObject({
+    status: 1,
+    output: expect.stringContaining('“one leader per term” is violated'),
+  });
+});
+
+const USES_OF_RESULT = `import { rejects } from 'node:assert';
+import { inOwnTurn, type Scenario } from 'orrery';
+import { assertHolds } from 'orrery/test';
+declare const scenario: Scenario;
+declare const either: Scenario | string;
+test('object', () => assertHolds(scenario));
+test('file', () => assertHolds('a.ts'));
+test('either', () => assertHolds(either));
+test('rejects', () => rejects(assertHolds(scenario)));
+test('expect', () => expect(assertHolds(scenario)).rejects.toThrow());
+export const plain = <S extends Scenario>(one: S): void => assertHolds(one);
+export const wrapped = (): Promise<void> => inOwnTurn(() => assertHolds(scenario));
+// @ts-expect-error A file gives no promise, so linters do not ask for an await.
+export const promise: Promise<void> = assertHolds('a.ts');`;
+
+test('the result of assertHolds compiles as void, and for an object as a promise', () => {
+  const compilerOptions = { ...COMPILER, types: ['node', 'jest'], noEmit: true };
+  const folder = project('npm/result-types', { 'a.ts': USES_OF_RESULT, 'tsconfig.json': { compilerOptions } });
+  expect(command(folder, bin('tsc'))).toBe('');
 });
 
 test.each([

@@ -10,6 +10,7 @@ import { always, asyncNodes, ConfigError, defineScenario, holds, inOwnTurn, run 
 import { expectRun, faultSchedules, workloads } from '../../testing/index.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { runOrrery } from '../support/command.ts';
+import { requireNode } from '../../sim/async/runtime.ts';
 
 const folder = temporaryFolder('assert-holds-object');
 const quick = { seed: '1', schedules: 20, out: folder };
@@ -87,10 +88,30 @@ const counting = (isSaved) =>
     expect: holds(),
   });
 
-test('searches async nodes in a turn of their own, and otherwise says how to get one', async () => {
-  await inOwnTurn(() => assertHolds(counting(true), quick));
+test('searches async nodes synchronously in a turn of their own', async () => {
+  expect(await inOwnTurn(() => [assertHolds(counting(true), quick)])).toEqual([undefined]);
   expect(await inOwnTurn(() => messageOf(counting(false)))).toContain('it boots once');
-  expect(messageOf(counting(true))).toContain('inOwnTurn');
+});
+
+test('otherwise returns a promise for async nodes, whose error has the stack of the call', async () => {
+  await expect(assertHolds(counting(true), quick)).resolves.toBeUndefined();
+  const { message, stack } = await assertHolds(counting(false), quick).catch((error) => error);
+  expect(message).toContain('it boots once');
+  expect(stack).toContain('assert-holds-object.test.ts');
+});
+
+test.each([
+  ['bun', 'Bun', () => assertHolds(keeping(1), quick)],
+  ['bun', 'Bun', () => assertHolds('examples/own-suite/store.ts', quick)],
+  ['deno', 'Deno', () => requireNode('async nodes')],
+])('names the runtime %s, in which it cannot work', (key, value, act) => {
+  process.versions[key] = '1.0.0';
+  try {
+    expect(act).toThrow(expect.objectContaining({ constructor: ConfigError, field: 'runtime', value }));
+    if (key === 'deno') assertHolds(keeping(1), quick);
+  } finally {
+    delete process.versions[key];
+  }
 });
 
 test.each([{ jobs: 2 }, { timeout: '1s' }, { scenario: 'other' }])('rejects %j, which cannot apply', (options) => {

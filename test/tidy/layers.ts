@@ -200,6 +200,8 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'services/base/',
   ],
   entries: [
+    'sim/async/host-process.ts',
+    'sim/async/runtime.ts',
     'sim/search/strategies/strategy.ts',
     'sim/index.ts',
     'sim/check/final-state.ts',

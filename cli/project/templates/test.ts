@@ -13,11 +13,13 @@ export interface JestSetup {
   readonly hasGlobals: boolean;
 }
 
-const HEADERS: Readonly<Record<Runner, string>> = {
-  node: "import { test } from 'node:test';\n",
-  vitest: "import { test } from 'vitest';\n",
-  jest: "import { test } from '@jest/globals';\n",
-};
+const MODULES: Readonly<Record<Runner, string>> = { node: 'node:test', vitest: 'vitest', jest: '@jest/globals' };
+
+function header(runner: Runner, asserts: boolean): string {
+  const names = asserts && runner !== 'node' ? 'expect, test' : 'test';
+  const assert = asserts && runner === 'node' ? "import assert from 'node:assert';\n" : '';
+  return `${assert}import { ${names} } from '${MODULES[runner]}';\n`;
+}
 
 const TITLE = 'the durable shop keeps every confirmed order, under any faults';
 
@@ -41,26 +43,23 @@ test('the unsafe shop loses orders in a crash', () => {
 });
 `;
 
-const asyncPropertyTest = (runner: Runner, design: string, module: string): string => `import fc from 'fast-check';
-import { inOwnTurn, run } from 'orrery';
-import { expectRun, faultSchedules, seeds } from 'orrery/testing';
+function asyncTest(runner: Runner, module: string): string {
+  const unsafe = "assertHolds(unsafeShop, { seed: 'crash' })";
+  const check = '/confirmed orders are kept/';
+  const rejection =
+    runner === 'node' ? `assert.rejects(${unsafe}, ${check})` : `expect(${unsafe}).rejects.toThrow(${check})`;
+  const options = runner === 'vitest' ? '{ timeout: 0 }, ' : '';
+  return `import { assertHolds } from 'orrery/test';
 import { durableShop, unsafeShop } from './${module}';
 
-// Async nodes need their own turn of the event loop, so inOwnTurn wraps each test.
-test('${TITLE}', async () => {
-  const property = fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
-    expectRun(() => run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
-  });
-  // A bug that needs two well-timed faults can take thousands of runs.
-  await inOwnTurn(() => fc.assert(property, { numRuns: 1000, includeErrorInReport: true }));
-}${runner === 'node' ? '' : ', 600_000'});
+// A bug that needs two well-timed faults can take thousands of schedules.
+test('${TITLE}', ${options}() =>
+  assertHolds(durableShop, { schedules: 1000 }));
 
-test('the unsafe shop loses orders in a crash', async () => {
-  await inOwnTurn(() => {
-    expectRun(run(unsafeShop, { seed: 'crash' })).toViolate('confirmed orders are kept', { scenario: '${design}' });
-  });
-});
+test('the unsafe shop loses orders in a crash', ${options}() =>
+  ${rejection});
 `;
+}
 
 /** Without a transformer, Jest cannot import the scenario, which is an ES module. The search loads it itself. */
 const searchTest = (design: string): string => `const { assertHolds } = require('orrery/test');
@@ -79,9 +78,8 @@ test('the unsafe shop loses orders in a crash', () => {
 
 /** Returns the test. `design` is the design's file in the same folder. */
 export function testText(runner: Runner, design: string, jest: JestSetup | undefined, isAsync = false): string {
-  const template = isAsync ? asyncPropertyTest : propertyTest;
-  if (jest === undefined) return HEADERS[runner] + template(runner, design, design);
-  if (!jest.typed) return searchTest(design);
-  const module = design.replace(/\.ts$/, jest.importExtension);
-  return (jest.hasGlobals ? '' : HEADERS.jest) + template(runner, design, module);
+  if (jest?.typed === false) return searchTest(design);
+  const module = jest === undefined ? design : design.replace(/\.ts$/, jest.importExtension);
+  const body = isAsync ? asyncTest(runner, module) : propertyTest(runner, design, module);
+  return (jest?.hasGlobals ? '' : header(runner, isAsync)) + body;
 }
