@@ -38,7 +38,7 @@ declare module '*.ts' {
   const scenario: import('orrery').Scenario;
   export default scenario;
 }
-declare module '*/elector.js' {
+declare module '*/elector' {
   export const Elector: new (options: object) => Elector;
   export type Elector = Record<'load' | 'run' | 'vote' | 'heartbeat', Function> & { leads: boolean; term: number };
 }
