@@ -15,7 +15,7 @@ import { terminalOf, type Terminal } from './host/terminal.ts';
 import { asksForOverview, overviewText } from './commands/help.ts';
 import { usageText } from './commands/usage-errors.ts';
 import { RequestedDocuments } from './commands/requested-documents.ts';
-import { rejectBun } from '../sim/async/runtime.ts';
+import { rejectBun } from '../sim/base/runtime.ts';
 
 /** Runs one command line and returns its exit code. Never throws. */
 export async function main(argv: readonly string[], terminal?: Terminal): Promise<ExitCode> {

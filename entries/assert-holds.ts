@@ -15,7 +15,7 @@ import { ConfigError, type Scenario } from '../sim/index.ts';
 import { withSlashes } from '../programs/os/base/host-paths.ts';
 import { inBuild } from '../programs/os/base/in-build.ts';
 import { searchesOf, type AssertHoldsOptions, type Settings } from './assert-holds-options.ts';
-import { rejectBun } from '../sim/async/runtime.ts';
+import { rejectBun } from '../sim/base/runtime.ts';
 import { isInOwnTurn } from '../sim/async/host-process.ts';
 import { mustAwait } from './must-await.ts';
 

@@ -10,6 +10,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { checkOptions, ConfigError, type OptionFields, type RunOptions, type RunResult } from '../sim/index.ts';
+import { requireNode } from '../sim/base/runtime.ts';
 import { inBuild } from './os/base/in-build.ts';
 import { NODE_FLAGS } from './node/realm/internals.ts';
 
@@ -66,6 +67,7 @@ class FileThread {
   private readonly waiting: ((answer: FileAnswer) => void)[] = [];
 
   constructor(path: string, ended: () => void) {
+    requireNode('programs');
     const code = inBuild('cli/run/file-worker.js');
     if (code === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
     // This is the stack of Node's main thread, as on the command line.

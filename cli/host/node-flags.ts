@@ -7,7 +7,7 @@ import { NODE_FLAGS } from '../../programs/node/realm/node-flags.ts';
 import { runningLoader } from '../boot/running-loader.ts';
 import { hasNodeFlags } from './run-thread.ts';
 import { inspector, isDebugged } from '../../harness/host/debugger.ts';
-import { otherRuntime, requireNode } from '../../sim/async/runtime.ts';
+import { otherRuntime, requireNode } from '../../sim/base/runtime.ts';
 
 let restarts = false;
 

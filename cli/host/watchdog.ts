@@ -6,6 +6,8 @@ import type { Activity } from '../../programs/os/base/activity.ts';
 import { durationText } from '../../sim/base/time.ts';
 import { faultJson } from '../../sim/faults/core/fault-json.ts';
 import type { Fault, SearchOutcome } from '../../sim/index.ts';
+import { optionName } from '../../harness/host/option-names.ts';
+import { CALLER } from './caller.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
 import { isDebugged } from '../../harness/host/debugger.ts';
 
@@ -225,7 +227,7 @@ export class LostWorker extends Error {
     if (!this.isSlow) return '';
     return this.code === 'busy-goroutine'
       ? '; Orrery cannot preempt its loop, so make it block or call runtime.Gosched()'
-      : '; use --timeout to allow more time';
+      : `; use ${optionName(CALLER, 'timeout')} to allow more time`;
   }
 
   /** Returns the loss for a goroutine that never yields. It is no finding, because Linux would run the others. */

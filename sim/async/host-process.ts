@@ -4,6 +4,7 @@
  */
 import type { AsyncResource } from 'node:async_hooks';
 import { ConfigError } from '../base/errors.ts';
+import { requireNode } from '../base/runtime.ts';
 
 interface Process extends NodeJS.Process {
   /** Runs ticks and promise jobs until none is left. */
@@ -19,9 +20,11 @@ let found: Process | undefined;
 
 /** Jest gives a test a copy of `process`, on which Node emits nothing. */
 export function realProcess(): Process {
+  if (found !== undefined) return found;
+  requireNode('async nodes');
   if (globalThis.process?.getBuiltinModule === undefined)
     throw new ConfigError('asyncNodes', 'another runtime', 'Node 20.19 or later, which can run promise jobs on demand');
-  return (found ??= process.getBuiltinModule('node:vm').runInThisContext('process') as Process);
+  return (found = process.getBuiltinModule('node:vm').runInThisContext('process') as Process);
 }
 
 /** Returns one of Node's modules. It is not the copy that a test runner may have made. */

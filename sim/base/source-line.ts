@@ -3,7 +3,7 @@
 const FRAME = /(?:\(|at (?:async )?|@)((?:\w+:|\/).*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
 const CALLEE = /^\s*at (?:async )?(.*?) \(/;
 const ROOT = /^(.*\/)(?:dist\/(?:chunks|sim|testing|bench)|sim\/(?:async|base|world)|explain\/reruns)\//;
-const OWN_FOLDERS = ['sim/', 'models/', 'design/', 'explain/', 'dist/', 'cli/'];
+const OWN_FOLDERS = ['sim/', 'models/', 'design/', 'explain/', 'dist/', 'cli/', 'harness/'];
 
 interface Position {
   readonly file: string;

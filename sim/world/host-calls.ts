@@ -5,6 +5,7 @@
  * a run. A library may therefore keep a reference to it.
  */
 import { valueAt } from '../base/collections.ts';
+import { rejectBun } from '../base/runtime.ts';
 import { standIns } from '../base/stand-ins.ts';
 import { CLOCKS } from './host-clocks.ts';
 import { CONSOLE } from './host-console.ts';
@@ -270,6 +271,7 @@ function watchCallbacks(): Undo {
 
 /** Redirects the host's functions to `host` until the returned function is called. */
 export function interceptHost(host: SimulatedHost): () => void {
+  rejectBun();
   const outer = active;
   const FakeDate = globals['Date'] as new () => { getTime(): number };
   if (isFake(FakeDate)) host.fakeEpochMs = outer?.fakeEpochMs ?? new FakeDate().getTime();

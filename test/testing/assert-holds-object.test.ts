@@ -10,7 +10,7 @@ import { always, asyncNodes, ConfigError, defineScenario, holds, inOwnTurn, run 
 import { expectRun, faultSchedules, workloads } from '../../testing/index.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { runOrrery } from '../support/command.ts';
-import { requireNode } from '../../sim/async/runtime.ts';
+import { requireNode } from '../../sim/base/runtime.ts';
 
 const folder = temporaryFolder('assert-holds-object');
 const quick = { seed: '1', schedules: 20, out: folder };

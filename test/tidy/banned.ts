@@ -7,8 +7,9 @@ import { type AstNode, isFunction, isNode, nameOf, walk } from './syntax.ts';
 
 const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'project', 'design', 'scenarios', 'testing'];
 
-/** They replace the host's globals, and never use their results. */
+/** They replace or inspect the host's globals, and no result of a run depends on what they find. */
 const HOST_WATCHERS: readonly string[] = [
+  'sim/base/runtime.ts',
   'sim/world/host-calls.ts',
   'sim/world/host-forwarders.ts',
   'sim/check/core/host-assertions.ts',

@@ -65,6 +65,7 @@ export const HELPERS: readonly string[] = [
   'local-time',
   'objects',
   'prepared-row',
+  'runtime',
   'sql-quoting',
   'stand-ins',
   'text',
@@ -201,7 +202,6 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   entries: [
     'sim/async/host-process.ts',
-    'sim/async/runtime.ts',
     'sim/search/strategies/strategy.ts',
     'sim/index.ts',
     'sim/check/final-state.ts',

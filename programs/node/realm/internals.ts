@@ -3,6 +3,7 @@
  * when a program boots, so a scenario can be loaded without the flags.
  */
 import { createRequire } from 'node:module';
+import { requireNode } from '../../../sim/base/runtime.ts';
 import { ConfigError } from '../../../sim/index.ts';
 import { NODE_FLAGS } from './node-flags.ts';
 
@@ -20,6 +21,7 @@ let found: Internals | undefined;
 
 function internals(): Internals {
   if (found !== undefined) return found;
+  requireNode('programs');
   try {
     found = nodeRequire('internal/test/binding') as Internals;
   } catch {

@@ -61,7 +61,7 @@ export function skippedBySeed(
     if (kind !== 'slo' || verdicts.some((one) => one.check === name)) return [];
     if (isObjective(check) ? !isStorm : extension === undefined) return [];
     const reason = isObjective(check) ? 'is that of a storm' : 'lets faults cover the time in which it is measured';
-    const advice = 'if the scenario has this seed, remove it, and keep the repro for orrery search --from';
+    const advice = 'if the scenario has this seed, remove it, and keep the repro as a regression test';
     return warning(SKIPPED_CHECK, name, `“${name}” was not evaluated, because the seed ${reason}; ${advice}`);
   });
 }

@@ -1,5 +1,5 @@
 /** Bun and Deno imitate most of Node, and would otherwise fail with an internal error, or with a false finding. */
-import { ConfigError } from '../base/errors.ts';
+import { ConfigError } from './errors.ts';
 
 /** Returns the name of the runtime, if it only imitates Node. */
 export const otherRuntime = (): string | undefined =>
