@@ -12,12 +12,34 @@ export interface EngineStatistics {
   readonly mostAtOneInstant: number;
 }
 
+/** Work that pauses between two events, and finally returns a `T`. */
+export type Slices<T> = Generator<void, T, void>;
+
+/** Runs all slices, and returns their result. */
+export function finished<T>(slices: Slices<T>): T {
+  for (;;) {
+    const step = slices.next();
+    if (step.done === true) return step.value;
+  }
+}
+
 /**
  * Runs every event that is due at or before `until`, then advances the clock to `until`. Closing the queue stops it.
  * @throws SimulationError (`max-events`, `max-time` or `livelock`) if a limit is exceeded. The world is left as it was
  * at that event.
  */
 export function runUntil(queue: EventQueue, until: Micros, limits: Limits, dispatch: () => void): EngineStatistics {
+  return finished(slicesUntil(queue, until, limits, dispatch));
+}
+
+/** Like `runUntil`, but pauses after each event for which `isSliceOver` returns true. */
+export function* slicesUntil(
+  queue: EventQueue,
+  until: Micros,
+  limits: Limits,
+  dispatch: () => void,
+  isSliceOver?: () => boolean,
+): Slices<EngineStatistics> {
   if (until > limits.maxTime) {
     throw new SimulationError(
       'max-time',
@@ -48,6 +70,7 @@ export function runUntil(queue: EventQueue, until: Micros, limits: Limits, dispa
       );
     }
     dispatch();
+    if (isSliceOver?.() === true) yield;
   }
   if (!queue.isClosed) queue.advanceTo(until);
   return { events, reached: queue.now, mostAtOneInstant: Math.max(mostAtOneInstant, atInstant) };
