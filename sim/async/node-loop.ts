@@ -28,6 +28,9 @@ let current: NodeLoop | undefined;
 /** Returns the loop whose turn it is. */
 export const currentLoop = (): NodeLoop | undefined => current;
 
+/** A turn that is interrupted in an endless loop skips its `finally` block. */
+export const forgetTurn = (): void => void (current = undefined);
+
 /** Waits in true time. A pause holds it, and the node's clock does not affect it. */
 export class Delay extends Op<void> {
   private readonly length: Micros;

@@ -9,7 +9,7 @@ import { separateGlobals, watchGlobals } from './changed-globals.ts';
 import { computations } from './computations.ts';
 import { isInOwnTurn } from './host-process.ts';
 import { MESSAGE_PORTS } from './message-ports.ts';
-import { currentLoop } from './node-loop.ts';
+import { currentLoop, forgetTurn } from './node-loop.ts';
 import { keepEnvironment, separateProcess } from './node-process.ts';
 import { SharedGlobals } from './own-globals.ts';
 import { RealWork } from './real-work.ts';
@@ -41,6 +41,7 @@ export class Turns {
     cleanUps.push(interceptAlso(owners), separateProcess(this.host, currentLoop), () => this.contexts.end());
     if (ownGlobals !== undefined && ownGlobals.size > 0) cleanUps.push(separateGlobals(ownGlobals, currentLoop));
     else if (changedGlobals !== undefined) cleanUps.push(watchGlobals(changedGlobals));
+    cleanUps.push(forgetTurn);
   }
 
   /** The global object behind those of the nodes that have a file. */

@@ -13,12 +13,13 @@ import { steadyStateRules } from '../check/steady-state/steady-state.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
 import type { LiveFaults } from '../faults/inject/live-faults.ts';
-import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
+import { slicesUntil, type EngineStatistics, type Slices } from '../kernel/engine.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { World } from '../world/world.ts';
 import { runsInSearch } from './audit.ts';
+import type { HangGuard } from './hangs/hang-guard.ts';
 import { HistoryReaders } from './history-readers.ts';
-import { pilotRun, reportingCoverage, type Pilot, type PilotChecks } from './pilot.ts';
+import { pilotRun, reportingCoverage, type Conclusion, type Pilot, type PilotChecks } from './pilot.ts';
 import { RequiredRecovery } from './required-recovery.ts';
 import type { RunResult } from './result.ts';
 import { evaluate, spanOf } from './run.ts';
@@ -97,17 +98,20 @@ class EventCounts {
   }
 
   /** Handles the remaining events without watching steps. Returns undefined if the whole run exceeds a limit. */
-  runToEnd(live: LiveFaults, end: Micros, limits: Limits): EngineStatistics | undefined {
+  *runToEnd(live: LiveFaults, end: Micros, limits: Limits, guard: HangGuard): Slices<EngineStatistics | undefined> {
     const { world } = this;
     world.steps = undefined;
     const dispatch = (): void => {
-      do {
+      this.count();
+      world.dispatch();
+      while (live.popUntil(end)) {
+        guard.isSliceOver?.();
         this.count();
         world.dispatch();
-      } while (live.popUntil(end));
+      }
     };
     if (live.popUntil(end)) dispatch();
-    const { reached } = runUntil(world.queue, end, limits, dispatch);
+    const { reached } = yield* slicesUntil(world.queue, end, limits, dispatch, guard.isSliceOver);
     const { events, mostAtOneInstant } = this;
     const isWithin = events <= limits.maxEvents && mostAtOneInstant <= limits.maxEventsAtOneInstant;
     return isWithin ? { events, reached, mostAtOneInstant } : undefined;
@@ -158,7 +162,7 @@ export function evaluatedPilotRun(
     const board = new CheckRunner(world, span, own.map(watching), steadyStateRules(scenario.steadyState?.(built)));
     const audits = (scenario.audits?.(built) ?? []).filter(runsInSearch).map((audit) => audit.begin(board.view));
     const counts = new EventCounts(world);
-    const finish = (live: LiveFaults, limits: Limits): void => {
+    function* finish(live: LiveFaults, limits: Limits, guard: HangGuard): Slices<Conclusion> {
       // Constructors have validated these faults, and a storm has many.
       const planned = chosen.toSorted((a, b) => a.at - b.at);
       const faults = complete(planned);
@@ -171,18 +175,14 @@ export function evaluatedPilotRun(
       const { checks } = recovery;
       for (const check of checks.slice(own.length)) board.add(check);
       const readers = new HistoryReaders(world, board.view);
-      const engine = counts.runToEnd(live, end, limits);
+      const engine = yield* counts.runToEnd(live, end, limits, guard);
       if (engine === undefined) return;
       const ended = { planned, injector: live.injector, healed, recovery, readers, engine, declared, checks, board };
-      const result = evaluate(scenario, world, options, {
-        ...ended,
-        audits,
-        params: options.params,
-        isBaseline: false,
-        hasOwnFaults: () => false,
-      });
-      verdicts = { faults, result };
-    };
+      return () => {
+        const plain = { ...ended, audits, params: options.params, isBaseline: false, hasOwnFaults: () => false };
+        verdicts = { faults, result: evaluate(scenario, world, options, plain) };
+      };
+    }
     return { count: () => counts.count(), finish };
   };
   const follow = (faults: readonly Fault[]): void => {

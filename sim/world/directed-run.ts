@@ -2,7 +2,7 @@
 import { hasChange } from '../base/behaviour.ts';
 import { SimulationError } from '../base/errors.ts';
 import { instantText, type Micros } from '../base/time.ts';
-import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
+import { slicesUntil, type EngineStatistics, type Slices } from '../kernel/engine.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { GeneratorWatcher } from '../random/generator-watcher.ts';
 import { directedDraws, type Draw } from './directed-draws.ts';
@@ -49,19 +49,20 @@ export class DirectedRun implements Position {
 
   /**
    * Runs every event up to and including `until` in the order that the director chooses, then advances the clock to
-   * `until`. It is the counterpart of `runUntil`, with the same limits.
+   * `until`. It is the counterpart of `slicesUntil`, with the same limits.
    */
-  runUntil(until: Micros, limits: Limits, dispatch: () => void): EngineStatistics {
+  *slicesUntil(until: Micros, limits: Limits, dispatch: () => void, isOver?: () => boolean): Slices<EngineStatistics> {
     const { world } = this;
     this.present.booted();
-    const { engine, isCut } = this.direct(until, limits, dispatch);
+    const { engine, isCut } = yield* this.direct(until, limits, dispatch, isOver);
     this.isRunning = false;
     if (!isCut) {
       if (!world.queue.isClosed) world.queue.advanceTo(until);
       return { ...engine, reached: world.now };
     }
     this.catchUp();
-    const rest = runUntil(world.queue, until, { ...limits, maxEvents: limits.maxEvents - engine.events }, dispatch);
+    const left = { ...limits, maxEvents: limits.maxEvents - engine.events };
+    const rest = yield* slicesUntil(world.queue, until, left, dispatch, isOver);
     const mostAtOneInstant = Math.max(engine.mostAtOneInstant, rest.mostAtOneInstant);
     return { events: engine.events + rest.events, reached: rest.reached, mostAtOneInstant };
   }
@@ -84,11 +85,12 @@ export class DirectedRun implements Position {
   }
 
   /** Runs until no event is left, or until the limit on decisions is reached (`isCut`). */
-  private direct(
+  private *direct(
     until: Micros,
     limits: Limits,
     dispatch: () => void,
-  ): { readonly engine: EngineStatistics; readonly isCut: boolean } {
+    isOver?: () => boolean,
+  ): Slices<{ readonly engine: EngineStatistics; readonly isCut: boolean }> {
     const { world } = this;
     let events = 0;
     let instant = -1;
@@ -101,6 +103,7 @@ export class DirectedRun implements Position {
       const candidates = world.queue.isClosed ? [] : this.pending.candidates(until);
       if (candidates.length === 0) return { engine: { events, reached: world.now, mostAtOneInstant }, isCut: false };
       this.perform(this.decide(candidates), dispatch);
+      if (isOver?.() === true) yield;
       atInstant = world.now === instant ? atInstant + 1 : 1;
       instant = world.now;
       mostAtOneInstant = Math.max(mostAtOneInstant, atInstant);

@@ -246,6 +246,11 @@ export class World {
 
   /** Boots every node, in the order in which their names were reserved. */
   start(): void {
+    Array.from(this.bootEach());
+  }
+
+  /** @internal Like `start`, but pauses after each node. */
+  *bootEach(): Generator<void, void, void> {
     for (const [id, ref] of this.reserved) {
       if (this.nodes[ref.index] === undefined)
         throw new SimulationError('topology', `node ${id} is referred to but never placed`);
@@ -253,7 +258,7 @@ export class World {
     this.started = true;
     this.guards.start();
     this.record();
-    for (const node of this.nodes) boot(this, node, true);
+    for (const node of this.nodes) yield boot(this, node, true);
     // Checks look only now, because a node that has not booted has no state.
     for (const node of this.nodes) if (node.watched) for (const observer of this.observers) observer.handled(node);
     this.steps?.flush();

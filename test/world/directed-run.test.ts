@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
+import { finished } from '../../sim/kernel/engine.ts';
 import { limitsFrom } from '../../sim/kernel/limits.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 import { directedDraws } from '../../sim/world/directed-draws.ts';
@@ -15,7 +16,7 @@ function direct(world, { rules = {}, choose = last, limits = {} } = {}) {
   const run = new DirectedRun(world, { rules: orderRules(rules), choose });
   run.begin();
   world.start();
-  return run.runUntil(s(1), limitsFrom(limits), () => world.dispatch());
+  return finished(run.slicesUntil(s(1), limitsFrom(limits), () => world.dispatch()));
 }
 
 /** Adds a node that sets a timer for each delay in ms, and lists the delays of those that fire. */

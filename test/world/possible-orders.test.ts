@@ -1,5 +1,6 @@
 /** The orders that a director is offered, and the fingerprints by which a search skips some of them. */
 import { expect, test } from '@jest/globals';
+import { finished } from '../../sim/kernel/engine.ts';
 import { limitsFrom } from '../../sim/kernel/limits.ts';
 import { DirectedRun } from '../../sim/world/directed-run.ts';
 import { orderRules } from '../../sim/world/director.ts';
@@ -22,7 +23,7 @@ function directed(setUp, director) {
   const [a, b] = world.nodes;
   setUp({ world, a, b, log, send: (label) => a.ctx.send(b.ref, 'take', { label }) });
   const run = new DirectedRun(world, director);
-  run.runUntil(1_000_000, limitsFrom(), () => world.dispatch());
+  finished(run.slicesUntil(1_000_000, limitsFrom(), () => world.dispatch()));
   return log.join('');
 }
 
