@@ -1,7 +1,7 @@
 /** Resource limits for a run. They stop a runaway design with a clear error, so that it cannot hang a search. */
 import { rejectUnknownFields } from '../base/known-fields.ts';
 import { wholeNumber } from '../base/numbers.ts';
-import { hours, type Micros } from '../base/time.ts';
+import { hours, parsePeriod, s, type Duration, type Micros } from '../base/time.ts';
 
 /** The resource limits of a run. */
 export interface Limits {
@@ -25,7 +25,15 @@ export interface Limits {
    * @defaultValue `1_000_000`
    */
   readonly maxEventsAtOneInstant: number;
+  /**
+   * The wall-clock time after which one event of a custom actor or an async node is considered an endless loop, such as `'1m'`.
+   * It does not limit the whole run. A command that has `--timeout` uses that instead.
+   * @defaultValue `'10s'`
+   */
+  readonly eventTimeout?: Duration | undefined;
 }
+
+export const DEFAULT_EVENT_TIMEOUT = s(10);
 
 /** The limits of a run that specifies none. */
 export const DEFAULT_LIMITS: Limits = {
@@ -37,13 +45,14 @@ export const DEFAULT_LIMITS: Limits = {
 
 /**
  * Fills in the default limits.
- * @throws ConfigError if a limit is not a positive integer.
+ * @throws ConfigError if a limit is not a positive integer or duration.
  */
 export function limitsFrom(given: Partial<Limits> = {}): Limits {
-  rejectUnknownFields(given, Object.keys(DEFAULT_LIMITS), 'limits');
+  rejectUnknownFields(given, [...Object.keys(DEFAULT_LIMITS), 'eventTimeout'], 'limits');
   const limits = { ...DEFAULT_LIMITS, ...given };
   for (const [field, value] of Object.entries(limits) as [string, number][]) {
-    wholeNumber(value, `limits.${field}`);
+    if (field !== 'eventTimeout') wholeNumber(value, `limits.${field}`);
+    else if (value !== undefined) parsePeriod(value, 'limits.eventTimeout');
   }
   return limits;
 }

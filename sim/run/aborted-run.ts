@@ -5,10 +5,12 @@
 import { SimulationError } from '../base/errors.ts';
 import { sourceLines } from '../base/source-line.ts';
 import type { ViolationIdentity } from '../base/violation-identity.ts';
+import { stableName } from '../base/violation-names.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { CallError } from '../world/call-error.ts';
 import { currentNode } from '../world/event-text.ts';
 import type { World } from '../world/world.ts';
+import { HANG, isHang } from './hangs/known-hangs.ts';
 import { withOrigin } from './origins.ts';
 import { nodeOutcome } from './outcomes.ts';
 import type { RunResult } from './result.ts';
@@ -24,6 +26,7 @@ const LONGEST_KIND = 120;
 
 /** Identifies an error by the broken rule, or by the exception's text with numbers masked. */
 export function classifyError(error: Error): ViolationIdentity {
+  if (isHang(error)) return { code: HANG };
   if (error instanceof SimulationError && error.rule !== 'exception')
     return { code: 'broken-rule', subject: error.rule };
   const { cause } = error;
@@ -31,8 +34,12 @@ export function classifyError(error: Error): ViolationIdentity {
   return { code: 'exception', subject: thrown.replaceAll(/-?\d+(\.\d+)?/g, '#').slice(0, LONGEST_KIND) };
 }
 
+/** The check that an endless loop violates. The command line's watchdog uses the same name. */
+export const NEVER_HANGS = `${ENDS_WITHOUT_ERROR}: ${stableName({ code: HANG })}`;
+
 /** Returns the name of the implicit check that an error violates. */
-export const brokenCheck = (error: Error): string => `${ENDS_WITHOUT_ERROR}: ${classifyError(error)['subject']}`;
+export const brokenCheck = (error: Error): string =>
+  isHang(error) ? NEVER_HANGS : `${ENDS_WITHOUT_ERROR}: ${classifyError(error)['subject']}`;
 
 const results = new WeakMap<object, RunResult>();
 

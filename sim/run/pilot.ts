@@ -9,10 +9,12 @@ import { CheckRunner } from '../check/core/check-runner.ts';
 import type { Check } from '../check/core/check.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { LiveFaults } from '../faults/inject/live-faults.ts';
-import { runUntil } from '../kernel/engine.ts';
+import { slicesUntil, type Slices } from '../kernel/engine.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
 import { StepWatcher, type NodeStep } from '../world/steps.ts';
 import type { World } from '../world/world.ts';
+import { hangGuardOf, type HangGuard } from './hangs/hang-guard.ts';
+import { isHang } from './hangs/known-hangs.ts';
 import { varyTiming, worldOf } from './world-of.ts';
 import { readParams } from './params.ts';
 import type { RunOptions } from './run.ts';
@@ -37,9 +39,12 @@ export interface Pilot {
 interface Evaluation {
   /** Called before each event. */
   count(): void;
-  /** Called when the pilot is done, while the world can still run. */
-  finish(live: LiveFaults, limits: Limits): void;
+  /** Called when the pilot is done. Handles the remaining events, and returns the function that evaluates the checks. */
+  finish(live: LiveFaults, limits: Limits, guard: HangGuard): Slices<Conclusion>;
 }
+
+/** It runs outside the slices, because a check may take any time. */
+export type Conclusion = (() => void) | undefined;
 
 /** Begins the checks of a pilot run, before boot. */
 export type PilotChecks = (
@@ -53,7 +58,7 @@ export type PilotChecks = (
 const DONE = new Error('the pilot is done');
 
 /**
- * Runs a scenario, and returns the faults that the pilot has added. If the simulated system throws,
+ * Runs a scenario, and returns the faults that the pilot has added. If the simulated system throws or hangs,
  * it returns the faults so far, so that the run with them reports the error.
  */
 export function pilotRun(
@@ -81,15 +86,14 @@ export function pilotRun(
     const evaluation = beginChecks(world, checks, end, context);
     const { redraw } = options;
     if (redraw !== undefined) world.at(redraw.at, { fire: () => world.redraw(redraw.salt) });
-    world.start();
-    const faults = (live = new LiveFaults(world, changed));
+    const guard = hangGuardOf(world, { scenario, seed: options.seed, params, limits });
     const until = Math.min(end, pilot.until);
     const dispatch = (): void => {
       evaluation?.count();
       if (options.operations === undefined) world.dispatch();
       else world.dispatchWithholding();
     };
-    const react = (): void => {
+    const react = (faults: LiveFaults): void => {
       for (;;) {
         isPilotActing = true;
         for (let i = 0; i < waiting; i++) pilot.step(steps[i] as NodeStep, faults);
@@ -98,27 +102,45 @@ export function pilotRun(
         if (pilot.isDone === true) throw DONE;
         while (!faults.popUntil(until)) if (!pilot.idle?.(world.queue.peekTime(), faults)) return;
         pilot.beforeFault?.(world);
+        guard.isSliceOver?.();
         dispatch();
       }
     };
-    isPilotActing = true;
-    pilot.begin?.(faults, world);
-    try {
-      react();
-      runUntil(world.queue, until, limits, () => {
+    const begin = (): Slices<unknown> => {
+      const faults = (live = new LiveFaults(world, changed));
+      isPilotActing = true;
+      pilot.begin?.(faults, world);
+      react(faults);
+      const step = (): void => {
         dispatch();
-        react();
-      });
-    } catch (error) {
-      if (error !== DONE) throw error;
-    }
-    evaluation?.finish(faults, limits);
+        react(faults);
+      };
+      return slicesUntil(world.queue, until, limits, step, guard.isSliceOver);
+    };
+    const conclude = guard.run(slicesOf(guard, begin, () => evaluation?.finish(live as LiveFaults, limits, guard)));
+    conclude?.();
   } catch (error) {
-    if (isPilotActing || (error instanceof ConfigError && world.guards.hasAsyncNodes)) throw error;
+    if ((isPilotActing && !isHang(error)) || (error instanceof ConfigError && world.guards.hasAsyncNodes)) throw error;
   } finally {
     for (const cleanUp of world.cleanUps.splice(0).reverse()) cleanUp();
   }
   return live?.faults ?? [];
+}
+
+/** All phases share their slices, so that a short run needs only one. */
+function* slicesOf(
+  guard: HangGuard,
+  begin: () => Slices<unknown>,
+  finish: () => Slices<Conclusion> | undefined,
+): Slices<Conclusion> {
+  yield* guard.boot();
+  try {
+    yield* begin();
+  } catch (error) {
+    if (error !== DONE) throw error;
+  }
+  const rest = finish();
+  return rest && (yield* rest);
 }
 
 /** Evaluates only the `sometimes` checks. */

@@ -1,19 +1,21 @@
 /** Boots the nodes of a run and handles its events. */
 import { CheckError, SimulationError } from '../base/errors.ts';
-import { guarded, isConfigOrInternalError, located } from '../base/guarded.ts';
+import { isConfigOrInternalError, located } from '../base/guarded.ts';
 import { s, type Micros } from '../base/time.ts';
 import type { Injector } from '../faults/inject/injector.ts';
-import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
+import { slicesUntil, type EngineStatistics, type Slices } from '../kernel/engine.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { DirectedRun } from '../world/directed-run.ts';
 import { currentEventText, currentNode, isEngineEvent, withEventContext } from '../world/event-text.ts';
 import type { World } from '../world/world.ts';
+import type { HangGuard } from './hangs/hang-guard.ts';
 
 interface PlayOptions {
   readonly end: Micros;
   readonly limits: Limits;
   readonly directed: DirectedRun | undefined;
   readonly withholds: boolean;
+  readonly guard: HangGuard;
 }
 
 interface Played {
@@ -23,11 +25,13 @@ interface Played {
 }
 
 /** Handles every event until `end`, in time order or in the order that the director chooses. */
-export function play(world: World, injector: Injector, { end, limits, directed, withholds }: PlayOptions): Played {
+export function play(world: World, injector: Injector, options: PlayOptions): Played {
+  const { directed, withholds, guard } = options;
   let thrown: SimulationError | undefined;
   const where = (): string => currentEventText(world);
   // A ConfigError caused by an actor's own code is a failure of the run, like any other exception.
   const passes = (error: unknown): boolean => isConfigOrInternalError(error) && isEngineEvent(world);
+  const locate = (error: unknown): unknown => located(error, where, passes);
   const abort = (error: unknown): void => {
     if (!isActorException(error, world)) throw error;
     thrown = error;
@@ -38,37 +42,62 @@ export function play(world: World, injector: Injector, { end, limits, directed, 
       if (withholds) world.dispatchWithholding();
       else world.dispatch();
     } catch (error) {
-      abort(located(error, where, passes));
+      abort(locate(error));
     }
   };
   directed?.begin();
-  try {
-    guarded('the nodes, booting', () => world.start());
-  } catch (error) {
-    abort(error);
-    return { engine: { events: 0, reached: 0, mostAtOneInstant: 0 }, thrown };
-  }
-  injector.arm();
-  const loop = (): EngineStatistics =>
-    directed?.runUntil(end, limits, dispatch) ?? runWithOvertime(world, end, limits, dispatch);
-  const engine = guarded(where, () => withEventContext(world, loop), passes);
+  const engine = withEventContext(world, () =>
+    guard.run(slicesOf(world, injector, options, { dispatch, abort, locate })),
+  );
   return { engine, thrown };
 }
 
+interface Handlers {
+  dispatch(this: void): void;
+  /** Ends the run with an actor's exception, and throws any other error. */
+  abort(this: void, error: unknown): void;
+  /** Adds the current event to an exception. */
+  locate(this: void, error: unknown): unknown;
+}
+
+/** The boot and the events share their slices, so that a short run needs only one. */
+function* slicesOf(
+  world: World,
+  injector: Injector,
+  options: PlayOptions,
+  handlers: Handlers,
+): Slices<EngineStatistics> {
+  const { end, limits, directed, guard } = options;
+  const { dispatch, abort, locate } = handlers;
+  try {
+    yield* guard.boot();
+  } catch (error) {
+    abort(located(error, 'the nodes, booting', isConfigOrInternalError));
+    return { events: 0, reached: 0, mostAtOneInstant: 0 };
+  }
+  injector.arm();
+  try {
+    if (directed !== undefined) return yield* directed.slicesUntil(end, limits, dispatch, guard.isSliceOver);
+    return yield* slicesWithOvertime(world, options, dispatch);
+  } catch (error) {
+    throw locate(error);
+  }
+}
+
 /** Continues after `end` until the exploration of a search has finished. */
-function runWithOvertime(
+function* slicesWithOvertime(
   { queue, exploration }: World,
-  end: Micros,
-  limits: Limits,
+  { end, limits, guard }: PlayOptions,
   dispatch: () => void,
-): EngineStatistics {
-  let total = runUntil(queue, end, limits, dispatch);
+): Slices<EngineStatistics> {
+  let total = yield* slicesUntil(queue, end, limits, dispatch, guard.isSliceOver);
   while (exploration.isRunning?.() === true && !queue.isClosed && queue.now < limits.maxTime) {
-    const { events, reached, mostAtOneInstant } = runUntil(
+    const { events, reached, mostAtOneInstant } = yield* slicesUntil(
       queue,
       Math.min(queue.now + s(1), limits.maxTime),
       limits,
       dispatch,
+      guard.isSliceOver,
     );
     total = {
       events: total.events + events,

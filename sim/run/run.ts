@@ -58,6 +58,8 @@ import type { OperationLimits } from '../world/operation-limits.ts';
 import { scenarioWarnings, tracing, warningsOf, withActorWarnings, withSources } from './warnings.ts';
 import { keepAborted, lacksCallSite } from './aborted-run.ts';
 import { beginActionLog, rejectLastingState, type ActionLog } from './lasting-state.ts';
+import { hangGuardOf } from './hangs/hang-guard.ts';
+import { withHangsLocated } from './hangs/known-hangs.ts';
 import { play } from './play.ts';
 import { wordingOf } from '../world/narrator.ts';
 
@@ -172,11 +174,17 @@ const RUN_OPTIONS: OptionFields<Partial<RunOptions>> = {
  * Runs a deterministic simulation of a scenario and evaluates its checks. A violated check is part of the result, and
  * not an error.
  * @throws ConfigError if a parameter or fault is invalid.
- * @throws SimulationError if the simulated program breaks a rule or exceeds a limit.
+ * @throws SimulationError if the simulated program breaks a rule or exceeds a limit, as with an endless loop.
  */
 export function run(scenario: Scenario, given: Partial<RunOptions> = {}): RunResult {
   const { seed = scenario.seed } = checkOptions(given, RUN_OPTIONS, 'run');
   const options = { ...given, seed };
+  // A director serves only one run.
+  return withHangsLocated(scenario, options.director === undefined, () => runWithSources(scenario, options));
+}
+
+/** Repeats the run if a warning or an error needs a source line. */
+function runWithSources(scenario: Scenario, options: RunOptions): RunResult {
   const unrecorded = (traced: Scenario): RunResult => runAsGiven(traced, { ...options, record: false });
   if (options.experiment !== undefined)
     return runExperiment(scenario, options.experiment, (adapted) => runAsGiven(adapted, options));
@@ -281,6 +289,7 @@ function simulate(scenario: Scenario, world: World, options: RunOptions, setup: 
     limits,
     directed,
     withholds: options.operations !== undefined,
+    guard: hangGuardOf(world, { scenario, seed: options.seed, params, limits }),
   });
   const order = directed?.order;
   const played = { params, planned, injector, healed, recovery, readers, ...origin, engine, order, trace };

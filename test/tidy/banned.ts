@@ -18,6 +18,9 @@ const HOST_WATCHERS: readonly string[] = [
 /** The runtime of async nodes, and the scenarios that use it. Their promises and timers are simulated. */
 const ASYNC = /^(sim\/async\/|scenarios\/async[/-])/;
 
+/** It interrupts an endless loop after a wall-clock time. */
+const HANG_GUARD = /^sim\/run\/hangs\/(interrupt|sampler)\.ts$/;
+
 const TIME = 'virtual time only; take the time from the context';
 const TIMER = 'virtual timers only';
 const SYNCHRONOUS = 'the simulated world is synchronous; write a generator';
@@ -73,6 +76,7 @@ const EXACT_MATHS: ReadonlySet<string> = new Set([
 export const banned: Rule = (modules) =>
   modules
     .filter((module) => isProduct(module.path) && !HOST_WATCHERS.includes(module.path) && !ASYNC.test(module.path))
+    .filter((module) => !HANG_GUARD.test(module.path))
     .flatMap((module) => check(module));
 
 function check(module: SourceModule): Finding[] {

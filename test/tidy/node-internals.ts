@@ -1,12 +1,14 @@
-/** Rule: only programs/node/ uses Node's internal modules and bindings, so a new Node version affects one folder. Async nodes have one such file. */
+/** Rule: only programs/node/ uses Node's internal modules and bindings, so a new Node version affects one folder. The engine has two such files. */
 import type { Rule } from './finding.ts';
 import { isProduct } from './layers.ts';
 
 const INTERNAL = /\b(bindingOf|internalBinding|nodeRequire)\b|\.binding\(|\(['`]internal\/|\bprocess\._/;
 
+const IN_ENGINE = ['sim/async/host-process.ts', 'sim/run/hangs/interrupt.ts'];
+
 export const nodeInternals: Rule = (modules) =>
   modules
-    .filter(({ path }) => isProduct(path) && !path.startsWith('programs/node/') && path !== 'sim/async/host-process.ts')
+    .filter(({ path }) => isProduct(path) && !path.startsWith('programs/node/') && !IN_ENGINE.includes(path))
     .flatMap(({ path, lines }) =>
       lines.flatMap((text, index) =>
         INTERNAL.test(text)

@@ -3,6 +3,7 @@ import { isCheckNamed } from '../../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { conditionsOf } from '../../base/run-seed.ts';
 import { scheduleJson, withoutFault } from '../../faults/core/schedule.ts';
+import { NEVER_HANGS } from '../../run/aborted-run.ts';
 import { withSharedBaseline } from '../../run/shared-baseline.ts';
 import { describe, remainingOf } from './describe.ts';
 import { identify, otherTriggers } from '../known/identify.ts';
@@ -159,6 +160,7 @@ export function findNew(inquiry: Inquiry, outcome: SearchOutcome): Finding | und
 
 function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): Finding | undefined {
   const { space, runs, property, options } = inquiry;
+  if (property === NEVER_HANGS) return describeHang(inquiry, outcome);
   const { safetyOnly, nemesis } = space;
   const { minimiseRuns = defaultBudget(nemesis.topology), isTriggerOnly = false, stop = () => false } = options;
   const { errorText = ({ message }) => message, progress } = options;
@@ -212,6 +214,22 @@ function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): F
   };
   const identities = runs.counter.during('identify', () => identitiesOf(inquiry, finding, shrunk));
   return { ...finding, ...identities, ...futureOf(inquiry, minimised) };
+}
+
+/** Each run that hangs waits for a timeout. So, as on the command line, hangs are not shrunk and form one finding. */
+function describeHang({ space, runs, property, options }: Inquiry, outcome: SearchOutcome): Finding | undefined {
+  const { errorText = ({ message }) => message, stop = () => false } = options;
+  const drawn = space.trialOf(outcome);
+  const minimised = unshrunk(runs, drawn, { property, safetyOnly: space.safetyOnly, stop });
+  if (minimised === undefined) return undefined;
+  const evidence = { drawn, minimised, table: [], errorText, limits: { budget: 0 }, operations: 0 };
+  return {
+    ...describe(space, outcome, property, evidence),
+    signature: property,
+    causes: [],
+    identities: [{ check: property }],
+    noRegression: 'a run that does not end is not shrunk',
+  };
 }
 
 /** A failure after shrinking, and the settings with which it was shrunk. */

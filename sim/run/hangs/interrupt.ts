@@ -1,0 +1,171 @@
+/**
+ * Interrupts code on its own thread, with the timeout of `node:vm`. V8 then unwinds the stack without running `catch` or `finally`
+ * blocks, including Node's own, so the state that those would have reset needs a repair.
+ */
+import { nodeModule, withRealHost } from '../../world/host-calls.ts';
+
+interface Process extends NodeJS.Process {
+  /** Runs ticks and promise jobs until none is left. */
+  _tickCallback(): void;
+  /** Reports an uncaught exception, and closes the async contexts that it has left open. */
+  _fatalException(error: unknown): boolean;
+}
+
+/** Returns one of Node's modules. */
+export const builtIn = nodeModule as NodeJS.Process['getBuiltinModule'];
+
+let found: Process | undefined;
+
+/** Jest gives a test a copy of `process`. */
+export const realProcess = (): Process => (found ??= builtIn('node:vm').runInThisContext('process') as Process);
+
+/** Node can be built without its inspector. */
+export const hasInspector = (): boolean => realProcess().features.inspector;
+
+/** Whether a debugger can attach to this process. */
+export const isDebugged = (): boolean => hasInspector() && builtIn('node:inspector').url() !== undefined;
+
+const { versions, getBuiltinModule } = globalThis.process ?? {};
+
+/** False in a browser, and in the runtimes that only imitate Node. */
+export const canInterrupt = getBuiltinModule !== undefined && !('bun' in versions) && !('deno' in versions);
+
+/** Fake timers replace the global object, but not the one of `node:perf_hooks`. */
+const clock = canInterrupt ? builtIn('node:perf_hooks').performance : undefined;
+const readClock = clock?.now.bind(clock) as () => number;
+
+/** Returns the host's monotonic time in milliseconds, even during a run. */
+export const hostTime = (): number => withRealHost(readClock);
+
+/** The name of the script that is on the stack below interruptible code. */
+export const CALLER = 'orrery-timeout';
+const LONGEST_TIMEOUT_MS = 2 ** 31;
+
+/** The script has a context of its own, so that it needs no global variable. */
+interface Caller {
+  readonly script: { runInContext(scope: object, options: { timeout: number }): unknown };
+  readonly scope: { work?: (() => void) | undefined };
+}
+
+let caller: Caller | undefined;
+
+/** Calls `work`, and returns false if it was interrupted. Each call starts a thread, which takes about 0.1 ms. */
+export function returnsWithin(timeoutMs: number, work: () => void): boolean {
+  const { script, scope } = (caller ??= {
+    script: new (builtIn('node:vm').Script)('work()', { filename: CALLER }),
+    scope: builtIn('node:vm').createContext({}),
+  });
+  let thrown: { readonly error: unknown } | undefined;
+  scope.work = () => {
+    try {
+      work();
+    } catch (error) {
+      thrown = { error };
+    }
+  };
+  try {
+    script.runInContext(scope, { timeout: Math.min(Math.ceil(timeoutMs), LONGEST_TIMEOUT_MS) });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    return false;
+  } finally {
+    scope.work = undefined;
+  }
+  if (thrown !== undefined) throw thrown.error;
+  return true;
+}
+
+const currentAsyncId = (): number => builtIn('node:async_hooks').executionAsyncId();
+
+/** Keeps the stores of interrupted code from the caller. `work` gets the id of its context, for `repairProcess`. */
+export function inOwnAsyncContext<T>(work: (asyncId: number) => T): T {
+  const context = withRealHost(
+    () => new (builtIn('node:async_hooks').AsyncResource)('orrery', { requireManualDestroy: true }),
+  );
+  try {
+    return context.runInAsyncScope(work, undefined, context.asyncId());
+  } finally {
+    context.emitDestroy();
+  }
+}
+
+/**
+ * Makes Node usable after an interruption. If the interrupted call owned the queues of ticks
+ * and promise jobs, they are emptied, because the host would continue its loop.
+ */
+export function repairProcess(asyncId: number, ownsQueues: boolean): void {
+  leaveAsyncHooks();
+  if (ownsQueues) discardJobs();
+  if (currentAsyncId() !== asyncId) closeAsyncContexts();
+}
+
+/** Node aborts if a callback returns while a context that it has opened is still open. */
+function closeAsyncContexts(): void {
+  const real = realProcess();
+  const emitter: NodeJS.EventEmitter = real;
+  const { emit } = emitter;
+  emitter.emit = () => true;
+  real._fatalException(new Error('the code was interrupted'));
+  emitter.emit = emit;
+}
+
+const DISCARD_MS = 5;
+
+/** A tick loses its callback just before it runs. V8 drops all promise jobs if one of them is interrupted. */
+function discardJobs(): void {
+  const { createHook, executionAsyncResource } = builtIn('node:async_hooks');
+  let isDiscarding = true;
+  const before = (): void => {
+    const resource = executionAsyncResource();
+    if ('callback' in resource && 'args' in resource) resource.callback = (): void => {};
+    // oxlint-disable-next-line no-unmodified-loop-condition -- The timeout ends it.
+    else while (isDiscarding);
+  };
+  const hook = createHook({ before }).enable();
+  while (!returnsWithin(DISCARD_MS, () => realProcess()._tickCallback())) leaveAsyncHooks();
+  isDiscarding = false;
+  hook.disable();
+}
+
+/** The inspector's handle of a value. */
+interface RemoteObject {
+  readonly objectId?: string;
+}
+
+interface Property {
+  readonly name: string;
+  readonly value?: RemoteObject;
+}
+
+/**
+ * While an async hook is running, Node postpones the enabling and disabling of others. An interrupted hook would count as running
+ * for ever, and break `AsyncLocalStorage`. Only the inspector can reach that counter.
+ */
+function leaveAsyncHooks(): void {
+  if (!hasInspector()) return;
+  const session = new (builtIn('node:inspector').Session)();
+  // A session on the same thread responds synchronously.
+  const post = <T>(method: string, params: object): T | undefined => {
+    let response: object | undefined;
+    session.post(method, params, (_, result) => (response = result));
+    return response as T | undefined;
+  };
+  const property = (objectId: string | undefined, key: string): string | undefined => {
+    const { result = [], internalProperties = [] } =
+      post<Partial<Record<'result' | 'internalProperties', Property[]>>>('Runtime.getProperties', {
+        objectId,
+        ownProperties: true,
+      }) ?? {};
+    return [...result, ...internalProperties].find(({ name }) => name === key)?.value?.objectId;
+  };
+  try {
+    session.connect();
+    const expression = "process.getBuiltinModule('node:async_hooks').executionAsyncId";
+    const inModule = post<{ result: RemoteObject }>('Runtime.evaluate', { expression })?.result.objectId;
+    const objectId = ['[[Scopes]]', '0', 'active_hooks'].reduce(property, inModule);
+    post('Runtime.callFunctionOn', { objectId, functionDeclaration: 'function () { this.call_depth = 0; }' });
+  } catch {
+    // Node's permission model forbids the inspector.
+  }
+  session.disconnect();
+}
