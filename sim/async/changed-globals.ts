@@ -1,42 +1,83 @@
-/** The two steps by which sim/run/lasting-state.ts finds out whether inline nodes depend on a global that they share. */
-import { valueAt } from '../base/collections.ts';
-import type { Globals } from '../world/event-loop.ts';
-import { override, restore, type Key } from './overlay.ts';
+/**
+ * The two steps by which sim/run/lasting-state.ts finds out whether nodes depend on a global, or on a change of a built-in object,
+ * that they share.
+ */
+import type { Global, Globals } from '../world/event-loop.ts';
+import { DATA, override, restore, type Key } from './overlay.ts';
 
-const descriptors = (): Record<Key, PropertyDescriptor | undefined> => Object.getOwnPropertyDescriptors(globalThis);
+type Descriptors = Record<Key, PropertyDescriptor | undefined>;
+
+/** The classes that libraries extend or replace parts of. */
+const CLASSES = [Object, Array, String, Number, BigInt, Function, Date, Error, Map, Set, Promise, Symbol];
+
+const ownersByName = (): (readonly [string, object])[] => [
+  ...Object.entries({ globalThis, Math, JSON, Reflect }),
+  ...CLASSES.flatMap((type) => [
+    [type.name, type] as const,
+    [`${type.name}.prototype`, type.prototype as object] as const,
+  ]),
+];
 
 /** Node defines many globals as getters, which replace themselves with their value on first use. */
-function isUnchanged(key: Key, before: PropertyDescriptor | undefined, now: PropertyDescriptor | undefined): boolean {
-  if (before === undefined || now === undefined) return before === now;
-  if (before.get === undefined || now.get !== undefined)
-    return Object.is(before.value, now.value) && before.get === now.get;
-  const value: unknown = before.get.call(globalThis);
-  restore(globalThis, key, now);
-  return value === now.value;
+function valueOf({ owner, key, before }: Global): unknown {
+  if (before?.get === undefined) return before?.value;
+  const present = Object.getOwnPropertyDescriptor(owner, key);
+  const value: unknown = before.get.call(owner);
+  restore(owner, key, present);
+  return value;
 }
 
-/** Returns a function that adds the globals that have changed since this call to `changed`. */
+function isUnchanged(global: Global, now: PropertyDescriptor | undefined): boolean {
+  const { before } = global;
+  if (before === undefined || now === undefined) return before === now;
+  return now.get === undefined ? Object.is(valueOf(global), now.value) : before.get === now.get;
+}
+
+/** V8 reads these without calling a getter. */
+const isIgnored = (name: string): boolean => name === 'Error.stackTraceLimit' || name === 'Error.prepareStackTrace';
+
+/** Returns a function that adds the properties that have changed since this call to `changed`. */
 export function watchGlobals(changed: Globals): () => void {
-  const before = descriptors();
+  const all = ownersByName().map(([path, owner]) => ({ path, owner, first: Object.getOwnPropertyDescriptors(owner) }));
   return () => {
-    const now = descriptors();
-    for (const key of new Set([...Reflect.ownKeys(before), ...Reflect.ownKeys(now)]))
-      if (now[key]?.configurable !== false && !isUnchanged(key, before[key], now[key])) changed.set(key, before[key]);
+    for (const { path, owner, first } of all) {
+      const last: Descriptors = Object.getOwnPropertyDescriptors(owner);
+      const own = (descriptors: Descriptors, key: Key): PropertyDescriptor | undefined =>
+        Object.hasOwn(descriptors, key) ? descriptors[key] : undefined;
+      for (const key of new Set([...Reflect.ownKeys(first), ...Reflect.ownKeys(last)])) {
+        const global = { owner, key, before: own(first, key) };
+        const now = own(last, key);
+        if (now?.configurable === false || isUnchanged(global, now)) continue;
+        const name = `${path}.${String(key)}`;
+        if (!isIgnored(name)) changed.set(name, global);
+      }
+    }
   };
 }
 
-/** Gives each boot its own value of these globals, until the returned function is called. Other code gets the last one set. */
+/**
+ * Gives each boot its own value of these properties, until the returned function is called. Other code gets the last one set.
+ *
+ * That function removes the properties that no node has set. A module has set those once, and would in each real process.
+ */
 export function separateGlobals(globals: Globals, boot: () => object | undefined): () => void {
-  const accessors: PropertyDescriptorMap = {};
-  for (const [key, before] of globals) {
-    const present = Object.getOwnPropertyDescriptor(globalThis, key);
-    const initial: unknown = before?.get === undefined ? before?.value : before.get.call(globalThis);
-    restore(globalThis, key, present);
+  const restores = [...globals].map(([name, global]) => {
+    const { owner, key } = global;
+    const initial = valueOf(global);
     const values = new Map<object | undefined, unknown>();
-    accessors[key] = {
-      get: () => valueAt(values, boot(), () => initial),
-      set: (value: unknown) => void values.set(boot(), value).set(undefined, value),
+    const undo = override(owner, {
+      [key]: {
+        get: () => (values.has(boot()) ? values.get(boot()) : initial),
+        set(this: object, value: unknown): void {
+          if (Object.prototype.isPrototypeOf.call(owner, this)) Object.defineProperty(this, key, { ...DATA, value });
+          else values.set(boot(), value).set(undefined, value);
+        },
+      },
+    });
+    return (): void => {
+      undo();
+      if (values.size === 0) globals.delete(name);
     };
-  }
-  return override(globalThis, accessors);
+  });
+  return () => restores.forEach((undo) => undo());
 }

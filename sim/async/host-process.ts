@@ -67,6 +67,23 @@ export function nativeFunctions(name: string): Readonly<Record<string, unknown>>
   }
 }
 
+/** Runs `load` with another cache of CommonJS modules. A native addon cannot be loaded twice, so it stays in Node's. */
+export function withModuleCache<T>(cache: NodeJS.Dict<NodeJS.Module>, load: () => T): T {
+  const loader = builtIn('node:module') as unknown as { _cache: typeof cache };
+  const outer = loader._cache;
+  const copyAddons = (from: typeof cache, to: typeof cache): void => {
+    for (const path in from) if (path.endsWith('.node')) to[path] = from[path];
+  };
+  copyAddons(outer, cache);
+  loader._cache = cache;
+  try {
+    return load();
+  } finally {
+    loader._cache = outer;
+    copyAddons(cache, outer);
+  }
+}
+
 /** Returns a scope in which no `AsyncLocalStorage` has a store. Node keeps the stores in one of these two kinds of field. */
 export function emptyContext(): AsyncResource {
   const resource = new (builtIn('node:async_hooks').AsyncResource)('orrery');

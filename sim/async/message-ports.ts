@@ -80,7 +80,7 @@ const posting: Replacement = {
     const loop = host.node?.eventLoop;
     const end = ends.get(self as object);
     if (end === undefined && loop !== undefined && !isStandardStream(host.site()))
-      throw loop.rejectIo(THREAD, 'create the MessageChannel in the node that uses both of its ports');
+      throw loop.rejectIo(THREAD, 'a node can post only on a MessageChannel that it has created itself');
     if (end?.isOpen === false) return undefined;
     end?.peer.wake();
     return Reflect.apply(original, self, args);

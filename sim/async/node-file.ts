@@ -10,6 +10,7 @@ import { textDigest } from '../trace/digest.ts';
 import { withRealHost } from '../world/host-calls.ts';
 import { hasIo, withoutIo } from '../world/without-io.ts';
 import type { World } from '../world/world.ts';
+import { BootModules } from './boot-modules.ts';
 import { builtIn } from './host-process.ts';
 import { isGenerator } from './incarnation.ts';
 import type { AsyncNode } from './node-api.ts';
@@ -115,19 +116,21 @@ function fileReaders(): object {
   return { ...Object.fromEntries(readers.map((name) => [name, Reflect.get(fs, name)])), openSync, close };
 }
 
-/** Returns the `require` of a bundle, for Node's modules, Orrery, and names that the code computes. */
-function requireOf(file: string): (id: string) => unknown {
-  const modules = new Map<string, unknown>();
+/** Returns the `require` of each boot of a bundle, for Node's modules, Orrery, and names that the code computes. */
+function requireOf(file: string): (own: BootModules) => (id: string) => unknown {
+  const { isBuiltin } = builtIn('node:module');
+  const shared = new Map<string, unknown>();
   const load = (id: string): unknown => {
-    const { isBuiltin, createRequire } = builtIn('node:module');
-    if (/^orrery(\/|$)/.test(id)) return ownRequire()(id);
-    if (!isBuiltin(id)) return createRequire(file)(id);
+    if (!isBuiltin(id)) return ownRequire()(id);
     const name = id.replace(/^node:/, '');
     // Under Jest, this is the test's own `process`.
     if (!hasIo(name)) return process.getBuiltinModule(id);
     return { ...withoutIo(name), ...(name === 'fs' && fileReaders()) };
   };
-  return (id) => valueAt(modules, id, () => withRealHost(() => load(id)));
+  return (own) => (id) => {
+    if (!isBuiltin(id) && !/^orrery(\/|$)/.test(id)) return own.requireFrom(file)(id);
+    return own.builtIn(id.replace(/^node:/, '')) ?? valueAt(shared, id, () => withRealHost(() => load(id)));
+  };
 }
 
 function compile(file: string): Compiled {
@@ -152,7 +155,7 @@ function compile(file: string): Compiled {
   const digests = new Map(paths.map((path) => [path, textDigest(builtIn('node:fs').readFileSync(path, 'utf8'))]));
   const load = (loop: NodeLoop): Main => {
     const module = { exports: {} };
-    loop.turns.globals.enter(evaluate)(module, require);
+    loop.turns.globals.enter(evaluate)(module, require(new BootModules()));
     const main: unknown = Reflect.get(module.exports, 'default') ?? module.exports;
     if (typeof main === 'function' && !isGenerator(main) && !/^class\b/.test(String(main))) return main as Main;
     const expected = 'a file with a function as its default export: export default async (node) => { … }';

@@ -1,9 +1,10 @@
-/** The `process` of one incarnation: its listeners, its environment, its output and its exit. The host's process sees none of them. */
+/** The `process` of one incarnation: its id, its listeners, its environment, its output and its exit. The host's process sees none of them. */
 import { withRemedy } from '../base/guarded.ts';
 import { callerPackage } from '../base/source-line.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import { print } from '../world/host-console.ts';
 import { endProcess, exitError } from '../world/host-exit.ts';
+import type { Owner } from '../world/host-functions.ts';
 import { exit } from '../world/process.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
 import { isRemovedOperation, unhandled } from './errors.ts';
@@ -12,6 +13,8 @@ import type { NodeLoop } from './node-loop.ts';
 import { override, SharedObject, type Key } from './overlay.ts';
 
 const ON_EXIT = "if the node is meant to end here, pass { onExit: 'stop' } or { onExit: 'restart' } to asyncNodes";
+
+const FIRST_PID = 1_000;
 
 export class NodeProcess {
   hasExited = false;
@@ -23,6 +26,12 @@ export class NodeProcess {
 
   constructor(loop: NodeLoop) {
     this.loop = loop;
+  }
+
+  /** It differs between all boots of a run, and is the same on every host. */
+  get pid(): number {
+    const { index, life, world } = this.loop.node;
+    return FIRST_PID + index + life * world.nodes.length;
   }
 
   get listeners(): NodeJS.EventEmitter {
@@ -65,7 +74,8 @@ export class NodeProcess {
   }
 
   kill(pid: unknown, signal: unknown): true {
-    if (pid !== realProcess().pid) throw this.loop.rejectIo('a signal to another process');
+    if (pid !== this.pid) throw this.loop.rejectIo('a signal to another process');
+    if (signal === 0) return true;
     const name = String(signal);
     if (name === 'SIGKILL' || this.listeners.listenerCount(name) === 0) throw this.exit('process.kill()', undefined);
     setImmediate(() => this.emit(name, name));
@@ -145,7 +155,9 @@ function redirectOutput(name: 'stdout' | 'stderr', running: () => NodeLoop | und
 export function separateProcess(host: SimulatedHost, running: () => NodeLoop | undefined): () => void {
   const restores = [...new Set([realProcess(), process])].map((real) => {
     const method = (value: Method | undefined): PropertyDescriptor => ({ value, writable: true });
+    const { pid } = real;
     const own: PropertyDescriptorMap = {
+      pid: { get: () => running()?.process.pid ?? pid },
       env: environment(host, real.env, running),
       emit: method(emitting(real, running)),
     };
@@ -165,6 +177,13 @@ export function separateProcess(host: SimulatedHost, running: () => NodeLoop | u
   restores.push(redirectOutput('stdout', running), redirectOutput('stderr', running));
   return () => restores.forEach((restore) => restore());
 }
+
+export const HOST_NAME: Owner = {
+  path: ['node:os'],
+  replacements: {
+    hostname: { call: ({ node }, _, original) => (node?.eventLoop === undefined ? original() : node.id) },
+  },
+};
 
 /** Returns a function that undoes changes through a reference to `process.env` that is older than the run. It is slow. */
 export function keepEnvironment(): () => void {

@@ -5,6 +5,7 @@
 import type { Owner, Replacement } from '../world/host-functions.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
 import { builtIn, nativeFunctions } from './host-process.ts';
+import type { NodeLoop } from './node-loop.ts';
 
 export const FILE = 'an access to a file';
 export const SOCKET = 'a socket';
@@ -27,6 +28,25 @@ function refusing(what: string, isAllowed: IsAllowed = () => false): Replacement
     create: (host, instance, args) => (refuse(host, args, undefined), instance()),
   };
 }
+
+/** Refuses a function that has no counterpart in a simulation. */
+const unsupported = (name: string, remedy: string): Replacement => ({
+  call(host, args, original, self) {
+    (host.node?.eventLoop as NodeLoop | undefined)?.reject(`${name} cannot be simulated: ${remedy}`);
+    return Reflect.apply(original, self, args);
+  },
+});
+
+/** A test runner's compiler waits for its thread in this way. */
+const blockingWait: Replacement = {
+  call(host, args, original, self) {
+    const result: unknown = Reflect.apply(original, self, args);
+    const text = 'Atomics.wait blocks for real time, while the virtual clock stands still: await a timer instead';
+    if (result === 'timed-out' && host.node?.eventLoop !== undefined && !isRunnersOwn(host.site()))
+      host.warn('host-time', 'Atomics.wait', text);
+    return result;
+  },
+};
 
 const all = (names: readonly string[], replacement: Replacement): Owner['replacements'] =>
   Object.fromEntries(names.map((name) => [name, replacement]));
@@ -57,7 +77,8 @@ function fileOwners(): Owner[] {
   const isRequest = (arg: unknown): boolean =>
     arg === native['kUsePromises'] || arg instanceof (native['FSReqCallback'] as new () => object);
   const isHarmless = (name: string, [first, flags]: unknown[]): boolean => {
-    if (name === 'open') return (Number(flags) & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) === 0;
+    if (name === 'open' || name === 'readFileUtf8')
+      return first !== 0 && (Number(flags) & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) === 0;
     return name.startsWith('write') ? isOutput(first) : READS.test(name) && first !== 0;
   };
   const names = Object.keys(native).filter((name) => typeof native[name] === 'function');
@@ -115,6 +136,9 @@ const standardInput: Replacement = {
 function otherOwners(): Owner[] {
   const threads = all(['Worker', 'BroadcastChannel'], refusing(THREAD));
   const database = refusing('a SQLite file', ([path]) => path === ':memory:');
+  const chdir = unsupported('process.chdir', 'use absolute paths');
+  const streaming = unsupported('streamed WebAssembly', 'pass the bytes to WebAssembly.instantiate');
+  const capturing = unsupported('process.setUncaughtExceptionCaptureCallback', "use process.on('uncaughtException')");
   // Loading this module prints a warning.
   const hasSqlite = (Reflect.get(process, 'moduleLoadList') as string[] | undefined)?.includes('NativeModule sqlite');
   return [
@@ -128,13 +152,23 @@ function otherOwners(): Owner[] {
     { path: [], replacements: { BroadcastChannel: refusing(THREAD) } },
     {
       path: ['node:process'],
-      replacements: named('process.', ['chdir', 'execve', 'loadEnvFile', 'setUncaughtExceptionCaptureCallback']),
+      replacements: {
+        ...named('process.', ['execve', 'loadEnvFile']),
+        chdir,
+        setUncaughtExceptionCaptureCallback: capturing,
+      },
     },
-    { path: ['process'], replacements: { ...named('process.', ['chdir']), stdin: standardInput } },
-    { path: ['navigator', 'locks'], replacements: named('navigator.locks.', ['request', 'query']) },
+    { path: ['process'], replacements: { chdir, stdin: standardInput } },
+    {
+      path: ['navigator', 'locks'],
+      replacements: all(['request', 'query'], unsupported('navigator.locks', 'use a mutex within the node')),
+    },
     { path: ['node:v8'], replacements: named('v8.', ['writeHeapSnapshot']) },
-    { path: ['Atomics'], replacements: named('Atomics.', ['waitAsync']) },
-    { path: ['WebAssembly'], replacements: named('WebAssembly.', ['compileStreaming', 'instantiateStreaming']) },
+    {
+      path: ['Atomics'],
+      replacements: { wait: blockingWait, waitAsync: unsupported('Atomics.waitAsync', 'await a timer or a promise') },
+    },
+    { path: ['WebAssembly'], replacements: { compileStreaming: streaming, instantiateStreaming: streaming } },
     ...(hasSqlite === true ? [{ path: ['node:sqlite'], replacements: { DatabaseSync: database } }] : []),
   ];
 }

@@ -11,6 +11,6 @@ export function copyBuiltIn(value: object): object | undefined {
     return new DataView(value.buffer.slice(value.byteOffset, value.byteOffset + value.byteLength));
   }
   const type = builtInTypeOf(value);
-  if (type === 'ArrayBuffer') return (value as ArrayBuffer).slice(0);
+  if (type === 'ArrayBuffer' || type === 'SharedArrayBuffer') return (value as ArrayBuffer).slice(0);
   return type === 'Date' || type === 'RegExp' ? Reflect.construct(value.constructor, [value]) : undefined;
 }

@@ -13,20 +13,12 @@ export interface Vacuity {
   readonly hasSuccessfulCall: boolean;
   /** The error of a call that failed before any fault. Absent if a call has succeeded. */
   readonly callError?: string;
-  /** Set if the world has no nodes. A search rejects such a world, because no fault applies to it. */
-  readonly isEmpty?: true;
 }
 
 export const NO_CHECKS: Warning = warning(
   'no-checks',
   '',
   'the scenario has no check, so only an exception can fail it. Add one to `checks`',
-);
-
-const NO_NODES = warning(
-  'no-nodes',
-  '',
-  'the world has no nodes, so nothing was simulated. Add them in `build`, with world.node or asyncNodes',
 );
 
 /** `runs` names the runs, such as `60 schedules`. `unreached` lists the `sometimes` checks that none of them has met. */
@@ -38,7 +30,6 @@ export function vacuityWarnings(
   const calls = `no call of a custom actor succeeded in ${runs}, even without faults: ${found?.callError}`;
   const advice = 'Check the field names, the updates of the state and the duration';
   return [
-    ...(found?.isEmpty === true ? [NO_NODES] : []),
     ...(found?.callError === undefined ? [] : [warning('no-successful-call', '', calls)]),
     ...(found?.constantChecks ?? []).map(({ check, inputs }) =>
       warning('constant-check', check, `nothing that “${check}” reads changed in ${runs}: ${inputs}. ${advice}`),

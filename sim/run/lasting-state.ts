@@ -103,8 +103,9 @@ export function rejectLastingState(
   repeat: (scenario: Scenario) => unknown,
 ): void {
   const { isWatched, globals } = usageOf(scenario);
-  for (const [key, before] of first.log.changedGlobals) if (!globals.has(key)) globals.set(key, before);
+  for (const [name, global] of first.log.changedGlobals) if (!globals.has(name)) globals.set(name, global);
   if (!isWatched && globals.size === 0 && !passesAfterReboot(first.world, first.result)) return;
+  const { size } = globals;
   const second = Object.assign(new ActionLog(), { ownGlobals: globals });
   let failure: unknown;
   let builds = 0;
@@ -122,7 +123,11 @@ export function rejectLastingState(
     failure = error;
   }
   const difference = differenceOf(first.log.entries, second.entries, failure, globals);
-  if (difference !== undefined) throw difference;
+  if (difference === undefined) return;
+  // The repetition has lacked a global that a module sets only once.
+  if (globals.size === size) throw difference;
+  first.log.changedGlobals.clear();
+  rejectLastingState(scenario, first, repeat);
 }
 
 function differenceOf(
@@ -142,8 +147,8 @@ function differenceOf(
   );
   const remedy = asyncTraitsOf(node)?.isInline
     ? `Move the node's code to its own file, which is evaluated for each node at each boot: asyncNodes(world, '${node.role}', ids, { main: './${node.role}.ts' })`
-    : "Look for an undeclared variable, a property of a built-in object or of one of Node's modules, or a variable of the scenario's file";
-  const names = [...globals.keys()].map((key) => `globalThis.${String(key)}`).join(', ');
+    : "Look for an undeclared variable, a change of a built-in object or of one of Node's modules, or a variable of the scenario's file";
+  const names = [...globals.keys()].join(', ');
   const [example, change] =
     names === '' ? ["a module's variable", ''] : [names, ', in which each boot has its own globals'];
   const sentences = [

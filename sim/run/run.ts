@@ -256,6 +256,12 @@ function simulate(scenario: Scenario, world: World, options: RunOptions, setup: 
   const { params, end, duration, limits, trace, known, directed } = setup;
   const { redraw } = options;
   const built = guarded('build', () => scenario.build({ world, params, duration }));
+  if (world.nodes.length === 0)
+    throw new ConfigError(
+      `scenario ${scenario.name}: build`,
+      'a world without nodes',
+      'a call of world.node or asyncNodes',
+    );
   const context = { ...(built as object), params, duration };
   const ownFaults = (): readonly Fault[] => guarded('faults', () => scenario.faults(context));
   const planned = known?.faults ?? schedule(options.faults ?? ownFaults());

@@ -7,7 +7,6 @@ import type { RunResult } from './result.ts';
 
 /** Returns the part that concerns calls. */
 export function callVacuity({ nodes }: World, firstFaultAt: Micros = Infinity): Vacuity | undefined {
-  if (nodes.length === 0) return { constantChecks: [], hasSuccessfulCall: false, isEmpty: true };
   const errors = nodes.flatMap(({ firstFailedCall: call }) =>
     call !== undefined && call.at < firstFaultAt ? call.error : [],
   );

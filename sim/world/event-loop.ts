@@ -28,14 +28,21 @@ export abstract class Segment {
   abstract refused(): void;
 }
 
-/** Properties of the global object, as they were before a run changed them. */
-export type Globals = Map<string | symbol, PropertyDescriptor | undefined>;
+/** A property of the global object or of a built-in one, as it was before a run changed it. */
+export interface Global {
+  readonly owner: object;
+  readonly key: string | symbol;
+  readonly before: PropertyDescriptor | undefined;
+}
+
+/** The keys are names such as `globalThis.cache` or `BigInt.prototype.toJSON`. */
+export type Globals = Map<string, Global>;
 
 /** Follows what async nodes do, in the runs that look for a source line or for state that outlives a run. */
 export interface AsyncObserver {
   /** The run adds the globals that it changes. */
   readonly changedGlobals?: Globals;
-  /** The globals of which each boot gets its own, starting from the value given here. */
+  /** The globals of which each boot gets its own, starting from the earlier value. The run removes those that no node sets. */
   readonly ownGlobals?: Globals;
   /** Called while the user's code calls the node's API. `data` is the message or value. */
   acted?(node: Node, action: string, data: unknown): void;

@@ -27,9 +27,9 @@ const ending = (name: string): Replacement => ({
 const kill: Replacement = {
   call(host, args, original, self) {
     const [pid, signal = 'SIGTERM'] = args;
-    if (signal === 0) return Reflect.apply(original, self, args);
     const loop = host.node?.eventLoop;
     if (loop !== undefined) return loop.process.kill(pid, signal);
+    if (signal === 0) return Reflect.apply(original, self, args);
     throw endProcess(host, 'kill', undefined);
   },
 };

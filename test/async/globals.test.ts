@@ -12,7 +12,7 @@ const ids = ['a', 'b'];
 const faults = [crash({ node: 'a', at: '1s', for: '100ms' })];
 const linesOf = async (text, setting) => (await play(fileOf(text), setting)).output.lines.map((line) => line.text);
 
-afterEach(() => void delete globalThis.testValue);
+afterEach(() => void [delete globalThis.testValue, delete BigInt.prototype.testValue]);
 
 test.each([
   ['an assignment', 'globalThis.testValue = id', 'testValue'],
@@ -42,6 +42,40 @@ test('the global object of a boot otherwise behaves like the host’s', async ()
     console.log(Object.getOwnPropertyDescriptor(self, 'URL').value === URL, self.crypto.randomUUID().length);
   };`;
   expect(await linesOf(text)).toEqual(['ReferenceError undefined true true true', 'true 36']);
+});
+
+test('each boot has its own required modules and diagnostics channels', async () => {
+  const text = `import { channel, subscribe } from 'node:diagnostics_channel';
+    import { createRequire } from 'node:module';
+    export default ({ id }) => {
+      const counts = [createRequire(import.meta.url)('./count.cjs'), require(['.', 'count.cjs'].join('/'))];
+      subscribe('ids', (from, name) => console.log(id, from, name, counts.map((one) => ++one.count).join()));
+      channel('ids').publish(id);
+    };`;
+  const main = join(newFolder({ 'peer.js': text, 'count.cjs': 'exports.count = 0;' }), 'peer.js');
+  const { lines } = (await play({ main }, { ids, faults })).output;
+  expect(lines.map((line) => line.text)).toEqual(['a a ids 1,2', 'b b ids 1,2', 'a a ids 1,2']);
+});
+
+test('a change of a built-in object is an error only if another node depends on it', async () => {
+  const patching = (condition) =>
+    fileOf(`export default (node) => {
+      if (${condition}) BigInt.prototype.testValue = 1;
+      node.show(() => ({ value: 1n.testValue }));
+    };`);
+  await expect(play(patching("node.id === 'a'"), { ids })).rejects.toThrow(/BigInt\.prototype\.testValue/);
+  delete BigInt.prototype.testValue;
+  expect((await play(patching('true'), { ids })).status).toBe('held');
+});
+
+test('a global that an inline node’s library installs only once is no error', async () => {
+  let isInstalled = false;
+  const main = (node) => {
+    if (!isInstalled) globalThis.testValue = () => 1;
+    isInstalled = true;
+    node.show(() => globalThis.testValue());
+  };
+  expect((await play(main, { ids })).status).toBe('held');
 });
 
 const readsGlobal = () => [always('it is below 2', () => !(globalThis.testValue >= 2))];

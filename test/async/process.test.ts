@@ -1,5 +1,6 @@
 /** Each boot has its own process: its exit, its listeners, its environment and its async context. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { hostname } from 'node:os';
 import { expect, test } from '@jest/globals';
 import { unreachable } from '../../programs/assert/index.ts';
 import { always, crash, defineActor, defineScenario, holds, inOwnTurn, run, SimulationError } from '../../sim/index.ts';
@@ -113,6 +114,11 @@ test('a check that reads a node’s variable of the environment sees it, with a 
   const checks = () => [always('unset', () => process.env.ORRERY_TEST_ID === undefined)];
   const { status, actorWarnings } = await play(() => void (process.env.ORRERY_TEST_ID = 'a'), { checks });
   expect([status, actorWarnings.map(({ code }) => code)]).toEqual(['violated', ['shared-state']]);
+});
+
+test('each boot has its own process id, and each node its own host name', async () => {
+  const notes = await notesOf((_, note) => note(`${hostname()} ${process.pid}`), { ids: ['a', 'b'], faults });
+  expect(notes).toEqual(['a 1000', 'b 1001', 'a 1002']);
 });
 
 test('writes to the standard streams are the output of the run, and call back', async () => {

@@ -49,6 +49,7 @@ test.each([
   ['writeFile', (file) => writeFile(file, '')],
   ['writeFileSync', (file) => fs.writeFileSync(file, '')],
   ['a promisified rename', (file) => rename(file, `${file}2`)],
+  ['a read that creates its file', (file) => fs.readFileSync(`${file}2`, { encoding: 'utf8', flag: 'a+' })],
   ['a write stream', (file) => fs.createWriteStream(file).on('error', ignore).end('x')],
   ['an asynchronous read', (file) => fs.readFile(file, ignore)],
   ['a watcher', (file) => fs.watch(file)],
@@ -124,10 +125,31 @@ test.each([
   ['a lookup', () => lookup('localhost')],
   ['a DNS query', () => resolver.resolve4('localhost')],
   ['a BroadcastChannel', () => new BroadcastChannel('x')],
-  ['chdir', () => process.chdir('.')],
-  ['Atomics.waitAsync', () => Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)],
 ])('%s is refused', async (_, act) => {
   expect(await refusalOf(act)).toMatch(HERE);
+});
+
+const newFlag = () => new Int32Array(new SharedArrayBuffer(4));
+
+test.each([
+  ['chdir', () => process.chdir('.')],
+  ['Atomics.waitAsync', () => Atomics.waitAsync(newFlag(), 0, 0, 1)],
+])('%s is refused as unsupported', async (name, act) => {
+  expect(await refusalOf(act)).toContain(name);
+});
+
+test('a blocking wait warns if it has taken time', async () => {
+  const codesOf = async (value) => (await play(() => Atomics.wait(newFlag(), 0, value, 1))).actorWarnings?.[0].code;
+  expect([await codesOf(0), await codesOf(1)]).toEqual(['host-time', undefined]);
+});
+
+test('shared memory arrives as a copy', async () => {
+  const main = async ({ listen, call }, note) => {
+    const flag = newFlag().fill(1);
+    listen((_, copy) => Atomics.add(copy, 0, 1));
+    note([await call('a', 'add', flag), flag[0]]);
+  };
+  expect(await notesOf(main)).toEqual([[1, 1]]);
 });
 
 test('waiting for input is refused, but looking at the stream is not', async () => {

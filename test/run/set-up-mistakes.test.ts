@@ -102,12 +102,8 @@ test.each([
   expect(() => building(build)).toThrow(about(field));
 });
 
-test.each([
-  [0, ['no-nodes']],
-  [1, []],
-])('a run with %i nodes has the warnings %j', (count, codes) => {
-  const { status, diagnostics = [] } = building((world) =>
-    world.refs('n', count).map((ref) => world.node(ref, { actor })),
-  );
-  expect([status, diagnostics.map(({ code }) => code)]).toEqual(['held', codes]);
+test('a world without nodes is an error', () => {
+  const withNodes = (count) => building((world) => world.refs('n', count).map((ref) => world.node(ref, { actor })));
+  expect(() => withNodes(0)).toThrow(expect.objectContaining({ name: 'ConfigError' }));
+  expect(withNodes(1).status).toBe('held');
 });
