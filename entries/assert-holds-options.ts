@@ -54,8 +54,8 @@ export interface AssertHoldsOptions {
    */
   readonly jobs?: number;
   /**
-   * The wall-clock limit of one run, such as `'10s'`. Only for a file.
-   * @defaultValue `'1m'`
+   * The wall-clock limit of one run, such as `'30s'`. For a scenario object, it is the limit of one event.
+   * @defaultValue `'1m'`, or for an object `limits.eventTimeout`.
    */
   readonly timeout?: string;
   /**

@@ -25,7 +25,6 @@ export type { AssertHoldsOptions };
 const ONLY_FOR_FILES = {
   scenario: 'it selects among the scenarios of a file',
   jobs: "its search runs on the test's thread",
-  timeout: "nothing can interrupt a run on the test's thread",
 } as const;
 
 /** The statuses for which stdout explains the result. */
@@ -90,7 +89,11 @@ function planFor(scenario: Scenario, settings: Settings): InProcessPlan {
     if (value !== undefined)
       throw new ConfigError(`assertHolds.${name}`, value, `no value for a scenario object, because ${reason}`);
   }
-  return planInProcess(scenario, { params: {}, out: 'orrery-report', ...settings });
+  const { timeout: eventTimeout = scenario.limits?.eventTimeout } = settings;
+  return planInProcess(
+    { ...scenario, limits: { ...scenario.limits, eventTimeout } },
+    { params: {}, out: 'orrery-report', ...settings },
+  );
 }
 
 function searchObject(plan: InProcessPlan): Failure {

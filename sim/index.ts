@@ -92,7 +92,7 @@ export type { PrintedLine, PrintedLines } from './world/output.ts';
 
 // Async nodes
 export { asyncNodes, type AsyncNodeOptions, type NodeFile } from './async/async-nodes.ts';
-export type { AsyncHandlers, AsyncNode, Connection, KeyRange, NodeStorage, StorageChange } from './async/node-api.ts';
+export type { AsyncHandlers, AsyncNode, Connection, KeyRange, NodeStorage } from './async/node-api.ts';
 export { inOwnTurn } from './async/own-turn.ts';
 
 // History, trace, metrics

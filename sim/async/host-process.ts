@@ -5,12 +5,9 @@
 import type { AsyncResource } from 'node:async_hooks';
 import { ConfigError } from '../base/errors.ts';
 import { requireNode } from '../base/runtime.ts';
+import { realProcess as mainProcess, type Process as MainProcess } from '../run/hangs/interrupt.ts';
 
-interface Process extends NodeJS.Process {
-  /** Runs ticks and promise jobs until none is left. */
-  _tickCallback(): void;
-  /** Reports an uncaught exception, and closes the async contexts that it has left open. */
-  _fatalException(error: unknown): boolean;
+interface Process extends MainProcess {
   /** Set by `process.exit`, after which Node runs no tick. */
   _exiting: boolean;
   binding(name: string): Readonly<Record<string, unknown>>;
@@ -18,13 +15,16 @@ interface Process extends NodeJS.Process {
 
 let found: Process | undefined;
 
-/** Jest gives a test a copy of `process`, on which Node emits nothing. */
+/**
+ * Jest gives a test a copy of `process`, on which Node emits nothing.
+ * @throws ConfigError in another runtime than Node.
+ */
 export function realProcess(): Process {
   if (found !== undefined) return found;
   requireNode('async nodes');
   if (globalThis.process?.getBuiltinModule === undefined)
     throw new ConfigError('asyncNodes', 'another runtime', 'Node 20.19 or later, which can run promise jobs on demand');
-  return (found = process.getBuiltinModule('node:vm').runInThisContext('process') as Process);
+  return (found = mainProcess() as Process);
 }
 
 /** Returns one of Node's modules. It is not the copy that a test runner may have made. */

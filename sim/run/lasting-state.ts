@@ -105,6 +105,17 @@ export function rejectLastingState(
   const { isWatched, globals } = usageOf(scenario);
   for (const [name, global] of first.log.changedGlobals) if (!globals.has(name)) globals.set(name, global);
   if (!isWatched && globals.size === 0 && !passesAfterReboot(first.world, first.result)) return;
+  const difference = repeated(scenario, first.log, globals, repeat);
+  if (difference !== undefined) throw difference;
+}
+
+/** Returns the error about the first difference. */
+function repeated(
+  scenario: Scenario,
+  first: ActionLog,
+  globals: Globals,
+  repeat: (scenario: Scenario) => unknown,
+): Error | undefined {
   const { size } = globals;
   const second = Object.assign(new ActionLog(), { ownGlobals: globals });
   let failure: unknown;
@@ -122,12 +133,9 @@ export function rejectLastingState(
   } catch (error) {
     failure = error;
   }
-  const difference = differenceOf(first.log.entries, second.entries, failure, globals);
-  if (difference === undefined) return;
-  // The repetition has lacked a global that a module sets only once.
-  if (globals.size === size) throw difference;
-  first.log.changedGlobals.clear();
-  rejectLastingState(scenario, first, repeat);
+  const difference = differenceOf(first.entries, second.entries, failure, globals);
+  // If the run has removed a global, the repetition has lacked one that a module sets only once.
+  return difference !== undefined && globals.size < size ? repeated(scenario, first, globals, repeat) : difference;
 }
 
 function differenceOf(

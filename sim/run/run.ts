@@ -256,12 +256,6 @@ function simulate(scenario: Scenario, world: World, options: RunOptions, setup: 
   const { params, end, duration, limits, trace, known, directed } = setup;
   const { redraw } = options;
   const built = guarded('build', () => scenario.build({ world, params, duration }));
-  if (world.nodes.length === 0)
-    throw new ConfigError(
-      `scenario ${scenario.name}: build`,
-      'a world without nodes',
-      'a call of world.node or asyncNodes',
-    );
   const context = { ...(built as object), params, duration };
   const ownFaults = (): readonly Fault[] => guarded('faults', () => scenario.faults(context));
   const planned = known?.faults ?? schedule(options.faults ?? ownFaults());
@@ -346,6 +340,10 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     extend: extender(finished, options, runAsGiven),
     rerun: world.isScreening || options.reruns === false ? undefined : rerun,
   });
+  if (world.nodes.length === 0 && verdicts.length > 0 && statusOf(verdicts) === 'held') {
+    const expected = 'a call of world.node or asyncNodes, because the checks have nothing to observe';
+    throw new ConfigError(`scenario ${scenario.name}: build`, 'a world without nodes', expected);
+  }
   const notApplicable = [...skippedChecks(declared, applicable), ...asserted.unmet];
   const result = conclude(scenario, world, options, { ...ended, faults, notApplicable, verdicts });
   const warned = withActorWarnings(result, world);

@@ -158,7 +158,8 @@ function simulating(original: HostFunction, { call, construct, create }: Replace
     },
     construct(_, args, type) {
       const host = (construct ?? create) && currentHost();
-      if (host !== undefined) host.substitutions++;
+      // Only a `Date` without arguments reads the clock.
+      if (host !== undefined && args.length === 0) host.substitutions++;
       const own = host && construct?.(host, args, original);
       const instance = (): object => Reflect.construct(original, own ?? args, type === wrapper ? original : type);
       return host && create ? create(host, instance, args) : instance();

@@ -114,7 +114,7 @@ test.each([
   }
 });
 
-test.each([{ jobs: 2 }, { timeout: '1s' }, { scenario: 'other' }])('rejects %j, which cannot apply', (options) => {
+test.each([{ jobs: 2 }, { scenario: 'other' }])('rejects %j, which cannot apply', (options) => {
   expect(() => assertHolds(keeping(1), options)).toThrow(
     expect.objectContaining({ constructor: ConfigError, field: `assertHolds.${Object.keys(options)[0]}` }),
   );

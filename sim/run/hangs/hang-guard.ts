@@ -51,7 +51,12 @@ export const disableHangGuard = (): void => void (isEnabled = false);
 
 /** Call it after `build`. Models cannot hang, and programs cannot be interrupted safely. */
 export function hangGuardOf(world: World, guarded: Guarded): HangGuard {
-  const applies = isEnabled && world.guards.hasCustomActors && !world.nodes.some(isProgram) && !isDebugged();
+  const applies =
+    isEnabled &&
+    globalThis.process !== undefined &&
+    world.guards.hasCustomActors &&
+    !world.nodes.some(isProgram) &&
+    !isDebugged();
   if (applies) return new TimedGuard(world, guarded);
   return { isSliceOver: undefined, boot: () => bootAtOnce(world), run: finished };
 }

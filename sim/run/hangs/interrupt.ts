@@ -4,7 +4,7 @@
  */
 import { nodeModule, withRealHost } from '../../world/host-calls.ts';
 
-interface Process extends NodeJS.Process {
+export interface Process extends NodeJS.Process {
   /** Runs ticks and promise jobs until none is left. */
   _tickCallback(): void;
   /** Reports an uncaught exception, and closes the async contexts that it has left open. */
