@@ -6,6 +6,7 @@ import { newLoadingHost } from '../../sim/world/host-loading.ts';
 import type { SimulatedHost } from '../../sim/world/simulated-host.ts';
 
 const loads = new AsyncLocalStorage<{ host: SimulatedHost | undefined }>();
+let loading = 0;
 
 /**
  * A library that keeps `Date.now` or `setTimeout` in a variable when it loads gets the function that later runs use.
@@ -14,6 +15,7 @@ const loads = new AsyncLocalStorage<{ host: SimulatedHost | undefined }>();
 export async function withSimulatedHost<T>(evaluate: () => Promise<T>, dropped: ActorWarning[]): Promise<T> {
   const load: { host: SimulatedHost | undefined } = { host: newLoadingHost() };
   const restore = interceptLoading(() => loads.getStore()?.host);
+  loading++;
   try {
     return await loads.run(load, evaluate);
   } finally {
@@ -21,5 +23,7 @@ export async function withSimulatedHost<T>(evaluate: () => Promise<T>, dropped: 
     // A timer that the file has set keeps this context.
     load.host = undefined;
     restore();
+    // Before Node 24, every new promise of the thread would visit it.
+    if (--loading === 0) loads.disable();
   }
 }

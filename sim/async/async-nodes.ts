@@ -89,7 +89,8 @@ function runtimeOf(world: World): Runtime {
   return valueAt(runtimes, world, () => {
     const runtime: Runtime = { incarnations: [] };
     world.guards.hasAsyncNodes = true;
-    world.guards.beforeBoot = () => void (runtime.turns = new Turns(world));
+    const beginTurns = (): void => void (runtime.turns = new Turns(world));
+    world.guards.beforeBoot = beginTurns;
     world.observers.push({
       handled(): void {},
       crashed: ({ index }) => runtime.incarnations[index]?.connections.crashed(),

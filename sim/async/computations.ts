@@ -118,11 +118,11 @@ const table = (names: readonly string[], make: (name: string) => Replacement): O
   Object.fromEntries(names.map((name) => [name, make(name)]));
 
 export function computations(): Owner[] {
-  const root: object = Object.getPrototypeOf(builtIn('node:crypto').subtle);
-  const methods = Object.getOwnPropertyNames(root).filter((name) => name !== 'constructor');
+  const prototype: object = Object.getPrototypeOf(builtIn('node:crypto').subtle);
+  const methods = Object.getOwnPropertyNames(prototype).filter((name) => name !== 'constructor');
   const zlib = nativeFunctions('zlib');
   return [
-    { root, path: [], replacements: table(methods, subtle) },
+    { path: ['node:crypto', 'subtle'], replacements: table(methods, subtle) },
     { path: ['node:crypto'], replacements: table(JOBS, job) },
     ...ZLIB_STREAMS.map((name) => ({ root: zlib, path: [name, 'prototype'], replacements: { write: foreignStream } })),
     {

@@ -218,11 +218,13 @@ export class Connections {
 
   constructor(loop: NodeLoop) {
     this.loop = loop;
-    loop.resetConnections = (isAffected) => {
-      const ends = [...this.open].filter(({ peer }) => isAffected(peer.node));
-      for (const end of ends) end.breakLater(`the connection to ${end.peer.node.id} was reset`, 0);
-      return ends.length;
-    };
+    loop.resetConnections = this.reset.bind(this);
+  }
+
+  private reset(isAffected: (peer: Node) => boolean): number {
+    const ends = [...this.open].filter(({ peer }) => isAffected(peer.node));
+    for (const end of ends) end.breakLater(`the connection to ${end.peer.node.id} was reset`, 0);
+    return ends.length;
   }
 
   connect(to: Node): Promise<Connection> {

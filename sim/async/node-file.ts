@@ -184,11 +184,23 @@ function existing(path: string, main: unknown): string {
   return found;
 }
 
+/** The frames of `callerFolder`, `mainOfFile`, `mainOf`, `asyncNodes` and its caller. Every run takes this stack. */
+const CALLER_FRAMES = 5;
+
+function callerFolder(): string {
+  const { dirname, resolve } = builtIn('node:path');
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = CALLER_FRAMES;
+  const site = new Error('a call of asyncNodes');
+  Error.stackTraceLimit = stackTraceLimit;
+  const caller = callerFile(site) ?? callerFile(new Error('a call of asyncNodes'));
+  return caller === undefined ? resolve('.') : dirname(locate(caller, '.'));
+}
+
 /** Returns the function that evaluates the file. A relative path starts at the file that has called `asyncNodes`. */
 export function mainOfFile(world: World, main: unknown): Compiled['load'] {
-  const { dirname, relative, resolve } = builtIn('node:path');
-  const caller = callerFile(new Error('a call of asyncNodes'));
-  const folder = caller === undefined ? resolve('.') : dirname(locate(caller, '.'));
+  const { relative } = builtIn('node:path');
+  const folder = callerFolder();
   const path = locate(main, folder);
   const { load, digests } = valueAt(compiled, path, () => withRealHost(() => compile(existing(path, main))));
   for (const [file, digest] of digests) world.uses.set(relative(folder, file).replaceAll('\\', '/'), digest);

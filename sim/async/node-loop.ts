@@ -23,6 +23,9 @@ import type { Turns } from './turns.ts';
 /** The time of the shortest job in the thread pool. */
 const MIN_WORK: Micros = 10;
 
+/** V8 allocates a function literal that is assigned to a field in the old generation, where it keeps a finished world alive. */
+const NO_CONNECTIONS = (): number => 0;
+
 let current: NodeLoop | undefined;
 
 /** Returns the loop whose turn it is. */
@@ -55,7 +58,7 @@ export class NodeLoop implements EventLoop {
   readonly turns: Turns;
   readonly process = new NodeProcess(this);
   shown: ShownState | undefined = undefined;
-  resetConnections: EventLoop['resetConnections'] = () => 0;
+  resetConnections: EventLoop['resetConnections'] = NO_CONNECTIONS;
   private readonly life: number;
   private isShowing = false;
   private failure: { readonly error: unknown } | undefined = undefined;

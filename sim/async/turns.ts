@@ -10,7 +10,7 @@ import { computations } from './computations.ts';
 import { isInOwnTurn } from './host-process.ts';
 import { MESSAGE_PORTS } from './message-ports.ts';
 import { currentLoop, forgetTurn } from './node-loop.ts';
-import { HOST_NAME, keepEnvironment, separateProcess } from './node-process.ts';
+import { HOST_NAME, keepEnvironment, separateProcess } from './separate-process.ts';
 import { SharedGlobals } from './own-globals.ts';
 import { RealWork } from './real-work.ts';
 import { refusedIo } from './refused-io.ts';
@@ -38,7 +38,7 @@ export class Turns {
     owners ??= withRealHost(() => [...refusedIo(), ...computations(), ...MESSAGE_PORTS, ASYNC_STORAGE, HOST_NAME]);
     const { changedGlobals, ownGlobals } = guards.asyncObserver ?? {};
     if (changedGlobals !== undefined) cleanUps.push(keepEnvironment());
-    cleanUps.push(interceptAlso(owners), separateProcess(this.host, currentLoop), () => this.contexts.end());
+    cleanUps.push(interceptAlso(owners), separateProcess(this.host), () => this.contexts.end());
     if (ownGlobals !== undefined && ownGlobals.size > 0) cleanUps.push(separateGlobals(ownGlobals, currentLoop));
     else if (changedGlobals !== undefined) cleanUps.push(watchGlobals(changedGlobals));
     cleanUps.push(forgetTurn);

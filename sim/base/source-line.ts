@@ -43,9 +43,10 @@ function framesOf(site: Error | undefined): Frame[] {
 
 /** Returns the frames outside Orrery and Node, the innermost first. `own` is an error that the engine has created. */
 function foreignFrames(site: Error | undefined, own: Error | undefined, ownFolders: readonly string[]): Frame[] {
-  const root = ROOT.exec(framesOf(own)[0]?.file ?? '')?.[1];
+  const frames = framesOf(site);
+  const root = ROOT.exec((own === site ? frames : framesOf(own))[0]?.file ?? '')?.[1];
   if (root === undefined) return [];
-  return framesOf(site).filter(
+  return frames.filter(
     ({ file }) => !file.startsWith('node:') && ownFolders.every((one) => !file.startsWith(root + one)),
   );
 }

@@ -54,7 +54,7 @@ const modules = new Map<string, unknown>();
 export const nodeModule = <Name extends string>(name: Name): ModuleOf<Name> | undefined =>
   globals.process && (valueAt(modules, name, () => globals.process?.getBuiltinModule?.(name)) as ModuleOf<Name>);
 
-const originalOf = (given: HostFunction): HostFunction => Reflect.get(given, ORIGINAL) ?? given;
+export const originalOf = (given: HostFunction): HostFunction => Reflect.get(given, ORIGINAL) ?? given;
 
 const isModule = ({ path, root }: Owner): boolean => root !== undefined || path[0]?.startsWith('node:') === true;
 
@@ -131,8 +131,11 @@ class Slot {
     const found = replacement.isGetter ? Object.getOwnPropertyDescriptor(object, key)?.get : object[key];
     if (typeof found !== 'function') return undefined;
     const forwarder = forwarders()?.get(this.path);
-    if (forwarder !== undefined) forwarder.target = this.wrapperOf(forwarder.original);
-    if (found === this.last?.wrapper || found === forwarder?.proxy) return undefined;
+    if (forwarder !== undefined && simulated.get(forwarder.target) !== replacement)
+      forwarder.target = this.wrapperOf(forwarder.original);
+    // Two paths can lead to the same property.
+    if (found === this.last?.wrapper || found === forwarder?.proxy || simulated.get(found) === replacement)
+      return undefined;
     if (found !== this.last?.found || object !== this.last.object) {
       const wrapper = this.wrapperOf(found as HostFunction);
       if (wrapper === found) return undefined;
@@ -141,13 +144,22 @@ class Slot {
     return this.last.apply() ? this.last : undefined;
   }
 
+  /** Whether the property still has the wrapper of an earlier run. */
+  get isReplaced(): boolean {
+    return this.last !== undefined && this.last.object[this.key] === this.last.wrapper;
+  }
+
   /** The wrappers of the functions in Node's modules stay, because updating their named imports is too slow for every run. */
   staysReplaced({ found }: Patch): boolean {
     return this.isInModule && originalOf(found) === this.initial;
   }
 }
 
-function simulating(original: HostFunction, { call, construct, create }: Replacement): HostFunction {
+/** The wrappers of this engine. */
+const simulated = new WeakMap<object, Replacement>();
+
+function simulating(original: HostFunction, replacement: Replacement): HostFunction {
+  const { call, construct, create } = replacement;
   const wrapper: HostFunction = new Proxy(original, {
     get: (_, key, self) => (key === ORIGINAL && self === wrapper ? original : Reflect.get(original, key)),
     apply(_, self, args) {
@@ -165,6 +177,7 @@ function simulating(original: HostFunction, { call, construct, create }: Replace
       return host && create ? create(host, instance, args) : instance();
     },
   });
+  simulated.set(wrapper, replacement);
   return wrapper;
 }
 
@@ -212,6 +225,8 @@ let users = 0;
 function replaceFunctions(all = ALL): Undo {
   let hasChangedModule = false;
   for (const { owner, slots } of all) {
+    // No test replaces Node's native functions, and there are many. Only another engine does, and it replaces all of them.
+    if (owner.root !== undefined && slots[0]?.isReplaced !== false) continue;
     const object = objectOf(owner);
     if (object === undefined) continue;
     for (const slot of slots) {

@@ -88,6 +88,9 @@ class TimedGuard implements HangGuard {
   private readonly wholeMs: number;
   private readonly timeoutMs: number;
   private readonly sampler: Sampler | undefined;
+  /** V8 would allocate a function literal in the old generation, where it keeps a finished world alive. */
+  readonly isSliceOver = this.endEvent.bind(this);
+  private readonly sample = this.takeSample.bind(this);
   private samples: Error[] = [];
   /** The host times at which the current event has begun, and after which no other may begin in this slice. */
   private eventStart = 0;
@@ -103,13 +106,13 @@ class TimedGuard implements HangGuard {
     this.sampler = this.hangs.has(this.wholeMs) ? (sampler ??= withRealHost(() => new Sampler())) : undefined;
   }
 
-  readonly isSliceOver = (): boolean => {
+  private endEvent(): boolean {
     const now = hostTime();
     const tookMs = now - this.eventStart;
     if (tookMs > this.hangs.longestMs && this.sampler === undefined) this.hangs.longestMs = tookMs;
     this.beginEvent(now);
     return now > this.sliceEnd;
-  };
+  }
 
   *boot(): Slices<void> {
     for (const _ of this.world.bootEach()) if (this.isSliceOver()) yield;
@@ -154,10 +157,10 @@ class TimedGuard implements HangGuard {
     this.sampler.begin(this.sample);
   }
 
-  private readonly sample = (): void => {
+  private takeSample(): void {
     if (hostTime() - this.eventStart > this.timeoutMs * SAMPLED) this.sampler?.stop();
     else this.samples.push(this.host.site());
-  };
+  }
 
   /** Repairs the process, and returns the error. `nested` are the runs that were interrupted with this one. */
   private interrupted(asyncId: number, nested: readonly World[]): SimulationError {

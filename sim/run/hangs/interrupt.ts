@@ -2,7 +2,7 @@
  * Interrupts code on its own thread, with the timeout of `node:vm`. V8 then unwinds the stack without running `catch` or `finally`
  * blocks, including Node's own, so the state that those would have reset needs a repair.
  */
-import { nodeModule, withRealHost } from '../../world/host-calls.ts';
+import { nodeModule, originalOf, withRealHost } from '../../world/host-calls.ts';
 
 export interface Process extends NodeJS.Process {
   /** Runs ticks and promise jobs until none is left. */
@@ -32,10 +32,10 @@ export const canInterrupt = getBuiltinModule !== undefined && !('bun' in version
 
 /** Fake timers replace the global object, but not the one of `node:perf_hooks`. */
 const clock = canInterrupt ? builtIn('node:perf_hooks').performance : undefined;
-const readClock = clock?.now.bind(clock) as () => number;
+const now = clock && originalOf(clock.now as () => number);
 
 /** Returns the host's monotonic time in milliseconds, even during a run. */
-export const hostTime = (): number => withRealHost(readClock);
+export const hostTime = (): number => now?.call(clock) as number;
 
 /** The name of the script that is on the stack below interruptible code. */
 export const CALLER = 'orrery-timeout';
@@ -56,13 +56,14 @@ export function returnsWithin(timeoutMs: number, work: () => void): boolean {
     scope: builtIn('node:vm').createContext({}),
   });
   let thrown: { readonly error: unknown } | undefined;
-  scope.work = () => {
+  const catching = (): void => {
     try {
       work();
     } catch (error) {
       thrown = { error };
     }
   };
+  scope.work = catching;
   try {
     script.runInContext(scope, { timeout: Math.min(Math.ceil(timeoutMs), LONGEST_TIMEOUT_MS) });
   } catch (error) {
