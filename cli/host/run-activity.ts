@@ -5,7 +5,7 @@ import { exemptWith } from '../../programs/os/base/untimed.ts';
 import { activityListeners, type ActivityListener, type RunningProgram } from '../../programs/os/base/activity.ts';
 import { s, World, type Scenario } from '../../sim/internal.ts';
 import { instantText } from '../../sim/base/time.ts';
-import { disableHangGuard } from '../../sim/run/hangs/hang-guard.ts';
+import { disableDefaultHangGuard } from '../../sim/run/hangs/hang-guard.ts';
 import { EventKind } from '../../sim/world/event-kind.ts';
 import { runningLoader } from '../boot/running-loader.ts';
 import { SAMPLE, type Sample } from './thread-location.ts';
@@ -101,7 +101,7 @@ function saveCode(): void {
 /** Answers each task with the result of `work`. The buffers that it adds to `transfer` are moved instead of copied. */
 export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: TransferListItem[]) => Promise<unknown>): void {
   Object.defineProperty(globalThis, Symbol.for(SAMPLE), { value: sample });
-  disableHangGuard();
+  disableDefaultHangGuard();
   exemptWith((slow) => pulse.paused(slow));
   parentPort?.on('message', ({ task, buffer }: { task: T; buffer: SharedArrayBuffer }) => {
     pulse ??= new Heartbeat(buffer);

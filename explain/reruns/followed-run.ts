@@ -39,14 +39,14 @@ export function followed(scenario: Scenario, follower: Follower): Scenario {
       // A check has asked for this run, to see whether an operation ends later.
       if ((context.world as World).exploration.isRunning !== undefined) return built;
       const own = (world = context.world as World);
-      const start = own.start.bind(own);
+      const bootEach = own.bootEach.bind(own);
       const dispatch = own.dispatch.bind(own);
       // With an observer, a run of async nodes is not repeated.
       own.guards.asyncObserver ??= {};
       own.dispatch = () => follower.event(own, dispatch);
-      own.start = () => {
+      own.bootEach = () => {
         follower.start?.(own);
-        start();
+        return bootEach();
       };
       return built;
     },

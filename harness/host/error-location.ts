@@ -17,5 +17,8 @@ export function placeIn(stack: string, base: string, { packages = false } = {}):
 /** Returns the error's message, prefixed with its location in the user's code, relative to the folder `base`. */
 export function messageOf(error: Error, base = '.'): string {
   const place = error.cause instanceof Error ? placeIn(error.cause.stack ?? '', base) : undefined;
-  return place === undefined ? error.message : `${place}: ${error.message}`;
+  if (place === undefined) return error.message;
+  // The engine's own messages have the line without its folder.
+  const own = `${place.slice(place.lastIndexOf('/') + 1)}: `;
+  return `${place}: ${error.message.startsWith(own) ? error.message.slice(own.length) : error.message}`;
 }

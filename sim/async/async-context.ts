@@ -1,8 +1,8 @@
 /** Keeps the stores of an `AsyncLocalStorage` from passing between the requests, the nodes and the boots of a run, or to its caller. */
 import type { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import type { Owner, Replacement } from '../world/host-functions.ts';
+import { currentLoop } from './current-loop.ts';
 import { builtIn, emptyContext } from './host-process.ts';
-import type { NodeLoop } from './node-loop.ts';
 
 export type InContext = <T>(callback: () => T) => T;
 
@@ -41,8 +41,8 @@ export class AsyncContexts {
 }
 
 const setting: Replacement = {
-  call(host, args, original, self) {
-    (host.node?.eventLoop as NodeLoop | undefined)?.turns.contexts.uses(self as AsyncLocalStorage<unknown>);
+  call(_host, args, original, self) {
+    currentLoop()?.turns.contexts.uses(self as AsyncLocalStorage<unknown>);
     return Reflect.apply(original, self, args);
   },
 };

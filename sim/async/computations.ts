@@ -5,6 +5,7 @@
 import { withRealHost } from '../world/host-calls.ts';
 import type { Owner, Replacement } from '../world/host-functions.ts';
 import { blockingCalls } from './blocking-calls.ts';
+import { currentLoop } from './current-loop.ts';
 import { builtIn, nativeFunctions } from './host-process.ts';
 import type { NodeLoop } from './node-loop.ts';
 import { ZLIB_STREAMS } from './zlib-streams.ts';
@@ -58,8 +59,8 @@ const inNode = (
   call: (loop: NodeLoop, args: unknown[]) => unknown,
   applies?: (args: unknown[]) => boolean,
 ): Replacement => ({
-  call(host, args, original, self) {
-    const loop = host.node?.eventLoop as NodeLoop | undefined;
+  call(_host, args, original, self) {
+    const loop = currentLoop();
     return loop !== undefined && applies?.(args) !== false ? call(loop, args) : Reflect.apply(original, self, args);
   },
 });

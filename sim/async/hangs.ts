@@ -132,7 +132,7 @@ export class Hangs implements DefaultChecks {
   finish(view: RunView, hasOwnChecks: boolean, _faultless: unknown, extend: Extend | undefined): readonly Verdict[] {
     if (this.used.size === 0 || !this.isDecidable(view)) return [];
     const isCheck = ({ hangs }: Settings): boolean => hangs ?? !hasOwnChecks;
-    const overdue = this.overdue(view);
+    const overdue = this.overdue(view, isCheck);
     const hangs = overdue.length === 0 ? [] : extend && this.confirmed(overdue, extend, view, isCheck);
     if (hangs === undefined) return [];
     const failure = hangs.find(({ isFailure }) => isFailure);
@@ -146,8 +146,9 @@ export class Hangs implements DefaultChecks {
       return [...this.used].some(isCheck) ? [{ ...base, status: 'held', message: 'no operation is overdue' }] : [];
     const { operation, node, sentence } = failure;
     const evidence = { at: view.now, operations: [operation.id], nodes: [node], subject: operation.f };
+    const message = `${sentence}. If it only takes longer, raise defaultChecks.within in the options of asyncNodes()`;
     const witness = { sentence, ...evidence, facts: { kind: 'hanging operation' } };
-    return [{ ...base, status: 'violated', message: sentence, witness }];
+    return [{ ...base, status: 'violated', message, witness }];
   }
 
   /**
@@ -168,8 +169,9 @@ export class Hangs implements DefaultChecks {
   /**
    * Returns the operations that have waited, outside the faults, for half of the run. A shorter wait counts if it is twice the
    * longest of that name, and no long timer such as a backoff explains it. A timer that started with the operation explains any wait.
+   * Timers are only a hint, so they spare the second run only where the result would be a warning.
    */
-  private overdue(view: RunView): readonly Pending[] {
+  private overdue(view: RunView, isCheck: (settings: Settings) => boolean): readonly Pending[] {
     const { now, firstFaultAt = Infinity } = view;
     const least = Math.min(s(1), now / 10);
     const old = this.waiting().filter(({ at }) => now - at >= least);
@@ -186,9 +188,9 @@ export class Hangs implements DefaultChecks {
       if (outcome !== 'pending' && (completedAt < faultsFrom || invokedAt >= faultsUntil))
         longest.set(f, Math.max(longest.get(f) ?? 0, completedAt - invokedAt));
     const timers = timersIn(this.world);
-    return old.filter(({ id, node, at, before, after }) => {
+    return old.filter(({ id, node, at, before, after, settings }) => {
       const waited = Math.max(0, faultsFrom - at) + now - Math.max(at, faultsUntil);
-      const later = timers.filter((one) => one.node === node.index && one.sequence > before);
+      const later = isCheck(settings) ? [] : timers.filter((one) => one.node === node.index && one.sequence > before);
       if (later.some(({ sequence }) => sequence <= after)) return false;
       if (waited >= now / 2) return true;
       const usual = longest.get((operations[id] as Operation).f) ?? 0;
@@ -196,7 +198,7 @@ export class Hangs implements DefaultChecks {
     });
   }
 
-  /** Returns the first hang of each name, or undefined if the extended run has ended too early. */
+  /** Returns the first hang of each name, or undefined if the extended run cannot decide. */
   private confirmed(
     overdue: readonly Pending[],
     extend: Extend,
@@ -206,8 +208,14 @@ export class Hangs implements DefaultChecks {
     const until = view.now + overdue.reduce((most, { settings }) => Math.max(most, settings.within), 0);
     const later = hangsOf(extend((world) => hangsOf(world).follow(overdue, until)));
     const { now } = later.world;
-    const stuck = later.waitingAmong(overdue);
-    if (now < until && (stuck.length > 0 || now <= view.now)) return undefined;
+    const waiting = later.waitingAmong(overdue);
+    if (now < until && (waiting.length > 0 || now <= view.now)) return undefined;
+    // The operation may be waiting for a timer that has outlasted the extension.
+    const timers = timersIn(later.world).filter(({ at, length }) => length > 0 && at - length <= view.now);
+    const stuck = waiting.filter(({ node, before }) =>
+      timers.every((one) => one.node !== node.index || one.sequence <= before),
+    );
+    if (stuck.length === 0 && waiting.length > 0) return undefined;
     const healed = (view.firstFaultAt ?? Infinity) < view.now ? ', although all faults have healed' : '';
     const operationOf = ({ id }: Pending): Operation => view.operations[id] as Operation;
     const groups = groupBy(stuck, (one) => `${isCheck(one.settings)} ${operationOf(one).f}`);

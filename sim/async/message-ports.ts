@@ -3,6 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { withRealHost } from '../world/host-calls.ts';
 import type { Owner, Replacement } from '../world/host-functions.ts';
 import { startTimer } from '../world/host-timers.ts';
+import { currentLoop } from './current-loop.ts';
 import { builtIn } from './host-process.ts';
 import type { NodeLoop } from './node-loop.ts';
 import { isStandardStream, THREAD } from './refused-io.ts';
@@ -63,8 +64,8 @@ class End {
 
 const channel: Replacement = {
   call: (_, args, original, self) => Reflect.apply(original, self, args),
-  create(host, instance) {
-    const loop = host.node?.eventLoop as NodeLoop | undefined;
+  create(_host, instance) {
+    const loop = currentLoop();
     if (loop === undefined) return instance();
     const ports = withRealHost(instance) as Record<'port1' | 'port2', MessagePort>;
     const first = new End(loop, ports.port1);
@@ -77,7 +78,7 @@ const channel: Replacement = {
 
 const posting: Replacement = {
   call(host, args, original, self) {
-    const loop = host.node?.eventLoop;
+    const loop = currentLoop();
     const end = ends.get(self as object);
     if (end === undefined && loop !== undefined && !isStandardStream(host.site()))
       throw loop.rejectIo(THREAD, 'a node can post only on a MessageChannel that it has created itself');

@@ -13,6 +13,7 @@ import type { EventLoop } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
+import { currentLoop, setCurrentLoop } from './current-loop.ts';
 import { isRemovedOperation, toError, unhandled } from './errors.ts';
 import { builtIn, drain } from './host-process.ts';
 import { NodeProcess } from './node-process.ts';
@@ -25,14 +26,6 @@ const MIN_WORK: Micros = 10;
 
 /** V8 allocates a function literal that is assigned to a field in the old generation, where it keeps a finished world alive. */
 const NO_CONNECTIONS = (): number => 0;
-
-let current: NodeLoop | undefined;
-
-/** Returns the loop whose turn it is. */
-export const currentLoop = (): NodeLoop | undefined => current;
-
-/** A turn that is interrupted in an endless loop skips its `finally` block. */
-export const forgetTurn = (): void => void (current = undefined);
 
 /** Waits in true time. A pause holds it, and the node's clock does not affect it. */
 export class Delay extends Op<void> {
@@ -86,13 +79,12 @@ export class NodeLoop implements EventLoop {
 
   turn(callback: () => void): void {
     // An operation can settle as soon as it starts.
-    if (current === this) return callback();
-    // oxlint-disable-next-line no-this-alias -- The process's hooks must find the loop that is running.
-    current = this;
+    if (currentLoop() === this) return callback();
+    setCurrentLoop(this);
     try {
       this.turns.contexts.run(this.runTurn, this, callback);
     } finally {
-      current = undefined;
+      setCurrentLoop(undefined);
     }
     this.node.world.recorder?.observe(this.node);
     if (this.failure !== undefined) throw this.failure.error;
@@ -166,6 +158,7 @@ export class NodeLoop implements EventLoop {
    */
   admits(action: string, data?: unknown): boolean {
     const { node } = this;
+    const current = currentLoop();
     if (this.isShowing)
       this.fail(new SetUpError(`node.show of ${node.id}`, "a function that uses the node's API", SHOW_REMEDY));
     else if (current === this) node.world.guards.asyncObserver?.acted?.(node, action, data);

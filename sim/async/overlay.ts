@@ -25,7 +25,7 @@ export class SharedObject {
   private readonly diverged = new Set<Key>();
   protected readonly host: SimulatedHost;
   private readonly name: string;
-  protected readonly base: object;
+  readonly base: object;
 
   constructor(host: SimulatedHost, name: string, base: object) {
     this.host = host;

@@ -34,7 +34,7 @@ export class SharedGlobals extends SharedObject {
 
   constructor(host: SimulatedHost) {
     super(host, 'globalThis', globalThis);
-    host.world.cleanUps.push(() => this.hidden.forEach((descriptor, key) => restore(globalThis, key, descriptor)));
+    host.world.cleanUps.push(() => void this.release());
   }
 
   /** Evaluates code with a new global object for the boot that is running, and returns the code's function. */
@@ -63,7 +63,11 @@ export class SharedGlobals extends SharedObject {
     const before = super.descriptorOf(key);
     if (key === 'global' || isBuiltIn(before) || before?.configurable === false) return;
     this.hidden.set(key, before);
-    // A name that a boot does not have passes its `with` statement, and arrives here too.
+    this.intercept(key);
+  }
+
+  /** A name that a boot does not have passes its `with` statement, and arrives at this accessor too. */
+  private intercept(key: Key): void {
     const scope = (): object | undefined => this.scopes.get(this.host.node?.eventLoop);
     Object.defineProperty(globalThis, key, {
       configurable: true,
@@ -73,5 +77,11 @@ export class SharedGlobals extends SharedObject {
         else Reflect.set(scope() as object, key, value);
       },
     });
+  }
+
+  /** Restores the host's globals, until the returned function is called. */
+  release(): () => void {
+    this.hidden.forEach((descriptor, key) => restore(globalThis, key, descriptor));
+    return () => this.hidden.forEach((_, key) => this.intercept(key));
   }
 }

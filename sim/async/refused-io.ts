@@ -4,8 +4,8 @@
  */
 import type { Owner, Replacement } from '../world/host-functions.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
+import { currentLoop } from './current-loop.ts';
 import { builtIn, nativeFunctions } from './host-process.ts';
-import type { NodeLoop } from './node-loop.ts';
 
 export const FILE = 'an access to a file';
 export const SOCKET = 'a socket';
@@ -20,7 +20,7 @@ const isRunnersOwn = ({ stack = '' }: Error): boolean => /@jest[\\/]transform/.t
 
 function refusing(what: string, isAllowed: IsAllowed = () => false): Replacement {
   const refuse = (host: SimulatedHost, args: unknown[], self: unknown): void => {
-    const loop = host.node?.eventLoop;
+    const loop = currentLoop();
     if (loop !== undefined && !isAllowed(args, self, host) && !isRunnersOwn(host.site())) throw loop.rejectIo(what);
   };
   return {
@@ -31,8 +31,8 @@ function refusing(what: string, isAllowed: IsAllowed = () => false): Replacement
 
 /** Refuses a function that has no counterpart in a simulation. */
 const unsupported = (name: string, remedy: string): Replacement => ({
-  call(host, args, original, self) {
-    (host.node?.eventLoop as NodeLoop | undefined)?.reject(`${name} cannot be simulated: ${remedy}`);
+  call(_host, args, original, self) {
+    currentLoop()?.reject(`${name} cannot be simulated: ${remedy}`);
     return Reflect.apply(original, self, args);
   },
 });
@@ -42,7 +42,7 @@ const blockingWait: Replacement = {
   call(host, args, original, self) {
     const result: unknown = Reflect.apply(original, self, args);
     const text = 'Atomics.wait blocks for real time, while the virtual clock stands still: await a timer instead';
-    if (result === 'timed-out' && host.node?.eventLoop !== undefined && !isRunnersOwn(host.site()))
+    if (result === 'timed-out' && currentLoop() !== undefined && !isRunnersOwn(host.site()))
       host.warn('host-time', 'Atomics.wait', text);
     return result;
   },
@@ -126,8 +126,8 @@ function networkOwners(): Owner[] {
 /** Libraries read the stream's properties, such as `isTTY`, without waiting for input. */
 const standardInput: Replacement = {
   isGetter: true,
-  call(host, _, original, self) {
-    const loop = host.node?.eventLoop;
+  call(_host, _, original, self) {
+    const loop = currentLoop();
     if (loop === undefined) return original.call(self);
     return new (builtIn('node:stream').Readable)({ read: () => void loop.rejectIo('reading process.stdin') });
   },

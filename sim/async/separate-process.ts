@@ -10,8 +10,8 @@ import { print } from '../world/host-console.ts';
 import { endProcess } from '../world/host-exit.ts';
 import type { Owner } from '../world/host-functions.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
+import { currentLoop } from './current-loop.ts';
 import { cancelExit, realProcess } from './host-process.ts';
-import { currentLoop } from './node-loop.ts';
 import { override, SharedObject, type Key } from './overlay.ts';
 
 type Method = (...args: unknown[]) => unknown;
@@ -67,8 +67,7 @@ function emitting(real: NodeJS.Process): Method {
 }
 
 /** The real stream would call back only after the run, if that is on a worker thread. A test's spy stays in place. */
-function redirectOutput(name: 'stdout' | 'stderr'): () => void {
-  const stream = process[name];
+function redirectOutput(name: 'stdout' | 'stderr', stream: NodeJS.WritableStream): () => void {
   const write = stream.write as Method;
   const value: Method = (...args) => {
     const loop = currentLoop();
@@ -116,7 +115,7 @@ function assign(object: object, values: Readonly<Record<string, unknown>>): () =
 function separate(host: SimulatedHost, real: NodeJS.Process): () => void {
   const own = valueAt(accessors, real, () => new Accessors(real));
   const outer = own.environment;
-  own.environment = new SharedEnvironment(host, 'process.env', real.env);
+  own.environment = new SharedEnvironment(host, 'process.env', outer?.base ?? real.env);
   const restoreAccessors = override(real, own.descriptors);
   const restoreMethods = assign(real, {
     ...Object.fromEntries(LISTENING.map((name) => [name, listening(real, name)])),
@@ -134,7 +133,11 @@ function separate(host: SimulatedHost, real: NodeJS.Process): () => void {
 /** Returns the function that undoes it. Under Jest, there are two objects. */
 export function separateProcess(host: SimulatedHost): () => void {
   const restores = [...new Set([realProcess(), process])].map((real) => separate(host, real));
-  restores.push(redirectOutput('stdout'), redirectOutput('stderr'));
+  for (const name of ['stdout', 'stderr'] as const) {
+    // Loggers write to the console's own streams, which a test runner may have replaced.
+    const own = Reflect.get(console, `_${name}`) as NodeJS.WritableStream | undefined;
+    for (const stream of new Set([process[name], own ?? process[name]])) restores.push(redirectOutput(name, stream));
+  }
   return () => restores.forEach((restore) => restore());
 }
 

@@ -7,15 +7,17 @@ import type { World } from '../world/world.ts';
 import { ASYNC_STORAGE, AsyncContexts } from './async-context.ts';
 import { separateGlobals, watchGlobals } from './changed-globals.ts';
 import { computations } from './computations.ts';
+import { currentLoop, setCurrentLoop } from './current-loop.ts';
 import { isInOwnTurn } from './host-process.ts';
 import { MESSAGE_PORTS } from './message-ports.ts';
-import { currentLoop, forgetTurn } from './node-loop.ts';
 import { HOST_NAME, keepEnvironment, separateProcess } from './separate-process.ts';
 import { SharedGlobals } from './own-globals.ts';
 import { RealWork } from './real-work.ts';
 import { refusedIo } from './refused-io.ts';
 
 let owners: readonly Owner[] | undefined;
+/** A check can start a run inside another, such as a longer one. */
+let innermost: Turns | undefined;
 
 export class Turns {
   readonly contexts = new AsyncContexts();
@@ -36,12 +38,18 @@ export class Turns {
     this.host = guards.host;
     this.realWork = new RealWork(this.host);
     owners ??= withRealHost(() => [...refusedIo(), ...computations(), ...MESSAGE_PORTS, ASYNC_STORAGE, HOST_NAME]);
+    const outer = innermost;
+    // oxlint-disable-next-line no-this-alias -- The next run must find this one.
+    innermost = this;
+    cleanUps.push(() => void (innermost = outer));
+    if (outer?.shared !== undefined) cleanUps.push(outer.shared.release());
     const { changedGlobals, ownGlobals } = guards.asyncObserver ?? {};
     if (changedGlobals !== undefined) cleanUps.push(keepEnvironment());
     cleanUps.push(interceptAlso(owners), separateProcess(this.host), () => this.contexts.end());
     if (ownGlobals !== undefined && ownGlobals.size > 0) cleanUps.push(separateGlobals(ownGlobals, currentLoop));
     else if (changedGlobals !== undefined) cleanUps.push(watchGlobals(changedGlobals));
-    cleanUps.push(forgetTurn);
+    // A turn that is interrupted in an endless loop skips its `finally` block.
+    cleanUps.push(() => setCurrentLoop(undefined));
   }
 
   /** The global object behind those of the nodes that have a file. */

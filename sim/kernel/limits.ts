@@ -27,8 +27,8 @@ export interface Limits {
   readonly maxEventsAtOneInstant: number;
   /**
    * The wall-clock time after which one event of a custom actor or an async node is considered an endless loop, such as `'1m'`.
-   * It does not limit the whole run. A command that has `--timeout` uses that instead.
-   * @defaultValue `'10s'`
+   * It does not limit the whole run.
+   * @defaultValue `'10s'`, or under the command line only `--timeout`.
    */
   readonly eventTimeout?: Duration | undefined;
 }

@@ -157,10 +157,11 @@ function differenceOf(
     ? `Move the node's code to its own file, which is evaluated for each node at each boot: asyncNodes(world, '${node.role}', ids, { main: './${node.role}.ts' })`
     : "Look for an undeclared variable, a change of a built-in object or of one of Node's modules, or a variable of the scenario's file";
   const names = [...globals.keys()].join(', ');
-  const [example, change] =
-    names === '' ? ["a module's variable", ''] : [names, ', in which each boot has its own globals'];
+  const change = names === '' ? '' : ', in which each boot has its own globals';
   const sentences = [
-    `state outlives a run, such as ${example}, so it would also survive a crash`,
+    names === ''
+      ? "either state outlives a run, such as a module's variable, and would also survive a crash, or a module has saved a function such as Date.now before orrery/test was imported"
+      : `state outlives a run, such as ${names}, so it would also survive a crash`,
     `In one run, ${one}`,
     `In the next with the same seed${change}, ${other}${failure instanceof Error ? ` (${failure.message})` : ''}`,
     remedy,

@@ -78,6 +78,18 @@ test('a global that an inline node’s library installs only once is no error', 
   expect((await play(main, { ids })).status).toBe('held');
 });
 
+test('a run inside another, such as the longer one for a slow operation, starts with the host’s globals', async () => {
+  const main = fileOf(`export default async (node) => {
+    if (globalThis.testValue ?? process.env.ORRERY_TEST_ID) throw new Error('it is set');
+    globalThis.testValue = process.env.ORRERY_TEST_ID = node.id;
+    await node.operation({ f: 'fast' }, () => 1);
+    await node.operation({ f: 'stuck' }, () => new Promise(() => {}));
+  };`);
+  const { diagnostics, actorWarnings } = await play(main, { ids });
+  expect([diagnostics.map(({ code }) => code), actorWarnings]).toEqual([['hanging-operation'], undefined]);
+  expect('testValue' in globalThis).toBe(false);
+});
+
 const readsGlobal = () => [always('it is below 2', () => !(globalThis.testValue >= 2))];
 
 test.each([undefined, 0])('a check that reads a node’s global, at first %j, sees it with a warning', async (first) => {

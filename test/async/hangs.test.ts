@@ -60,6 +60,8 @@ describe('an operation that never ends', () => {
   test.each([
     ['in a busy node', busy(client(forever)), {}],
     ['that began late in a busy node', busy(client(forever, { at: 4_000 })), {}],
+    ['beside its own watchdog', client(() => (sleep(6_000), forever())), {}],
+    ['beside a slow interval', (node) => (setInterval(() => {}, 1_000), client(forever, { at: 3_800 })(node)), {}],
     ['in a short run', client(forever), { duration: '100ms' }],
     ['in a recorded run', client(forever), { record: true }],
     ['as a background job', client(forever, { invocation: { background: true } }), {}],
@@ -89,8 +91,6 @@ describe('there is no alarm', () => {
   test.each([
     ['ends in time', client(() => sleep(10))],
     ['has begun just before the end', client(forever, { at: 4_990 })],
-    ['waits for a timer that started with it', busy(client(() => sleep(86_400_000 * 2)))],
-    ['is in a backoff', busy(client(() => sleep(1).then(() => sleep(4_000)), { at: 3_000 }))],
     [
       'is no slower than the earlier ones',
       async (node) => {
@@ -99,6 +99,18 @@ describe('there is no alarm', () => {
     ],
   ])('and no further run for an operation that %s', async (_, main) => {
     expect(await decide(main)).toEqual({ status: 'held', runs: 1 });
+  });
+
+  test.each([
+    ['waits for a timer that started with it', busy(client(() => sleep(86_400_000 * 2)))],
+    ['is in a backoff', busy(client(() => sleep(1).then(() => sleep(4_000)), { at: 3_000 }))],
+  ])('and no further run for a warning about an operation that %s', async (_, main) => {
+    expect(await decide(main, { options: { defaultChecks: undefined } })).toEqual({ status: undefined, runs: 1 });
+  });
+
+  test('for an operation whose timer outlasts the extension', async () => {
+    const main = busy(client(() => sleep(1).then(() => sleep(86_400_000))));
+    expect(await decide(main)).toEqual({ status: undefined, runs: 2 });
   });
 
   test.each([

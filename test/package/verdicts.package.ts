@@ -30,7 +30,7 @@ const mapValues = (record, map) => Object.fromEntries(Object.entries(record).map
 test('the command gives the verdicts of the table', () => {
   const folder = project('command');
   const observed = mapValues(verdicts, (_, name) => {
-    const flags = ['--seed=1', '--schedules=2', '--jobs=1', '--bail', ...(name === 'spins' ? ['--timeout=4s'] : [])];
+    const flags = ['--seed=1', '--schedules=2', '--jobs=1', '--bail'];
     const { status } = attempt(folder, bin('orrery'), 'search', `table.js#${name}`, ...flags);
     return { 0: 'passed', 1: 'failed', 2: 'error', 5: 'error' }[status];
   });

@@ -93,19 +93,22 @@ describe('a correct run @slow', () => {
     expect(run(slow, { limits: { eventTimeout: '1m' } }).status).toBe('held');
   });
 
-  test("has the command's timeout on the command line", () => {
+  test.each([
+    ['{}', 0],
+    ["{ eventTimeout: '10ms' }", 2],
+  ])('has only the limit that its scenario sets on the command line: %s', (limits, status) => {
     const file = join(out, 'slow.orrery.mjs');
     writeFileSync(
       file,
       `import { always, defineScenario, holds } from 'orrery';
       const start = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
       export default defineScenario({
-        name: 'slow', question: 'Does it end?', duration: '1s', limits: { eventTimeout: '10ms' }, expect: holds(),
+        name: 'slow', question: 'Does it end?', duration: '1s', limits: ${limits}, expect: holds(),
         build: ({ world }) => ({ node: world.node('w', { actor: { role: 'worker', init: () => ({}), start } }) }),
         checks: () => [always('it holds', () => true)],
       });`,
     );
-    expect(runOrrery(['run', file], { cwd: out }).status).toBe(0);
+    expect(runOrrery(['run', file], { cwd: out }).status).toBe(status);
   });
 
   test('has the whole timeout after a hang at another line', () => {

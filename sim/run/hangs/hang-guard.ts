@@ -44,13 +44,14 @@ interface Guarded {
   readonly limits: Limits;
 }
 
-let isEnabled = canInterrupt;
+let isDefault = true;
 
-/** The command line calls it on its threads, because it has its own watchdog and `--timeout`. */
-export const disableHangGuard = (): void => void (isEnabled = false);
+/** The command line calls it on its threads, because it has its own watchdog. Only a scenario's own limit then applies. */
+export const disableDefaultHangGuard = (): void => void (isDefault = false);
 
 /** Call it after `build`. Models cannot hang, and programs cannot be interrupted safely. */
 export function hangGuardOf(world: World, guarded: Guarded): HangGuard {
+  const isEnabled = canInterrupt && (isDefault || guarded.limits.eventTimeout !== undefined);
   const applies =
     isEnabled &&
     globalThis.process !== undefined &&
