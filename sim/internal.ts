@@ -34,7 +34,3 @@ export type { ClientPlan, KeptOperation } from './world/kept-operations.ts';
 export { World } from './world/world.ts';
 export { transactionSteps } from './history/operation.ts';
 export type { Change, ChangeResult, Price, Remedies, Remedy, RequestOutcome } from './experiment/remedies.ts';
-export { blockingCalls, type BlockingChannel, type BlockingResponse } from './async/blocking-calls.ts';
-export type { CryptoFailure, CryptoRequest, CryptoResponse } from './async/computations.ts';
-export { deferWrites, ZLIB_STREAMS, type ZlibStream } from './async/zlib-streams.ts';
-export { forwardSavedFunctions } from './world/host-forwarders.ts';

@@ -92,8 +92,19 @@ const job = (name: string): Replacement =>
   );
 
 const JOBS = [
-  ...['pbkdf2', 'scrypt', 'hkdf', 'argon2', 'sign', 'verify', 'diffieHellman', 'encapsulate', 'decapsulate'],
-  ...['generateKey', 'generateKeyPair', 'generatePrime', 'checkPrime'],
+  'pbkdf2',
+  'scrypt',
+  'hkdf',
+  'argon2',
+  'sign',
+  'verify',
+  'diffieHellman',
+  'encapsulate',
+  'decapsulate',
+  'generateKey',
+  'generateKeyPair',
+  'generatePrime',
+  'checkPrime',
 ];
 
 interface Wasm {

@@ -5,8 +5,26 @@ import { DATA, restore, SharedObject, type Key } from './overlay.ts';
 
 /** A name that passes a `with` statement is slow, so these globals are variables inside it. */
 const FREQUENT = [
-  ...['Array', 'Date', 'Error', 'JSON', 'Map', 'Math', 'Number', 'Object', 'Promise', 'Reflect', 'Set', 'String'],
-  ...['Symbol', 'Uint8Array', 'setTimeout', 'clearTimeout', 'performance', 'process', 'console', 'Buffer'],
+  'Array',
+  'Date',
+  'Error',
+  'JSON',
+  'Map',
+  'Math',
+  'Number',
+  'Object',
+  'Promise',
+  'Reflect',
+  'Set',
+  'String',
+  'Symbol',
+  'Uint8Array',
+  'setTimeout',
+  'clearTimeout',
+  'performance',
+  'process',
+  'console',
+  'Buffer',
 ];
 
 type Assign = (name: Key, value: unknown) => void;

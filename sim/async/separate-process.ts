@@ -34,8 +34,16 @@ class SharedEnvironment extends SharedObject {
 }
 
 const LISTENING = [
-  ...['on', 'addListener', 'once', 'prependListener', 'prependOnceListener', 'off', 'removeListener'],
-  ...['removeAllListeners', 'listeners', 'listenerCount'],
+  'on',
+  'addListener',
+  'once',
+  'prependListener',
+  'prependOnceListener',
+  'off',
+  'removeListener',
+  'removeAllListeners',
+  'listeners',
+  'listenerCount',
 ];
 
 /** Returns a function that adds or removes a listener of the node in its turn, and otherwise one of the host. */

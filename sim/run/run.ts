@@ -2,16 +2,14 @@
  * `run` simulates a scenario and evaluates its checks. It is pure: the same scenario, seed, parameters and faults give
  * the same result on every machine.
  */
-import { legacyFlagsOf, type LegacyOptions } from '../base/behaviour.ts';
+import type { LegacyOptions } from '../base/behaviour.ts';
 import { runLength } from '../base/run-seed.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { guarded } from '../base/guarded.ts';
 import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
-import { diagnosticsOf, warningFields } from '../base/warning.ts';
 import { assertionsIn } from '../check/core/assertions.ts';
-import { routeWarningsIn } from '../check/core/default-checks.ts';
 import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
 import { applicableChecks, checksUnder, skippedChecks } from '../check/core/applicability.ts';
 import type { Check, FaultlessRun } from '../check/core/check.ts';
@@ -20,48 +18,39 @@ import type { Rerun, Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
 import { applyVerdictRules } from './verdict-rules.ts';
 import { withOrigin } from './origins.ts';
-import { faultOutcome, nodeOutcome, printedBy } from './outcomes.ts';
+import { faultOutcome } from './outcomes.ts';
 import { steadyStateRules } from '../check/steady-state/steady-state.ts';
-import { runsInSearch, type Audit } from './audit.ts';
-import { listComponents } from './components.ts';
-import { compareExpectation } from './expectation-outcome.ts';
+import { runsInSearch } from './audit.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { Injector } from '../faults/inject/injector.ts';
-import { healedAt, recoveryFrom, schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
-import type { EngineStatistics } from '../kernel/engine.ts';
+import { healedAt, recoveryFrom, schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
 import { injectable, isStatedByStep, resolveSteps, type Resolved } from './resolve-steps.ts';
 import { RequiredRecovery } from './required-recovery.ts';
 import { HistoryReaders } from './history-readers.ts';
 import { readParams } from './params.ts';
-import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
+import type { RunResult } from './result.ts';
 import type { Streams } from '../random/seed-key.ts';
 import { originOf } from './own-faults.ts';
-import { lessonOf } from './scenario-labels.ts';
-import { holds, type Scenario } from './scenario.ts';
-import { sessionsIn } from './session-summary.ts';
+import type { Scenario } from './scenario.ts';
 import { runExperiment } from './experiment-run.ts';
 import { baselineRun, extender, reviewed, verdictsWith } from './reruns.ts';
-import { digestOf, finalFieldsOf } from './digest-of.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
-import { VERSION } from './version.ts';
-import { assertConserved } from '../world/conservation.ts';
-import { measureFigures } from '../world/node-metrics.ts';
 import type { World } from '../world/world.ts';
 import { varyTiming, worldOf } from './world-of.ts';
 import type { WorldOptions } from '../world/world-options.ts';
-import type { ChosenOrder, Director } from '../world/director.ts';
+import type { Director } from '../world/director.ts';
 import { DirectedRun } from '../world/directed-run.ts';
 import { watchGenerators } from '../random/generator-watcher.ts';
 import type { TrafficOptions } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
-import { scenarioWarnings, tracing, warningsOf, withActorWarnings, withSources } from './warnings.ts';
+import { tracing, withActorWarnings, withSources } from './warnings.ts';
 import { keepAborted, lacksCallSite } from './aborted-run.ts';
 import { beginActionLog, rejectLastingState, type ActionLog } from './lasting-state.ts';
 import { hangGuardOf } from './hangs/hang-guard.ts';
 import { withHangsLocated } from './hangs/known-hangs.ts';
+import { conclude, statusOf, type Finished } from './conclude.ts';
 import { play } from './play.ts';
-import { wordingOf } from '../world/narrator.ts';
 
 /** The options of `run`. */
 export interface RunOptions extends LegacyOptions, Pick<WorldOptions, 'sequences' | 'experiment'> {
@@ -345,7 +334,13 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     throw new ConfigError(`scenario ${scenario.name}: build`, 'a world without nodes', expected);
   }
   const notApplicable = [...skippedChecks(declared, applicable), ...asserted.unmet];
-  const result = conclude(scenario, world, options, { ...ended, faults, notApplicable, verdicts });
+  const result = conclude(
+    scenario,
+    world,
+    options,
+    { ...ended, faults, notApplicable, verdicts },
+    rerunForAudits(scenario, world, options),
+  );
   const warned = withActorWarnings(result, world);
   return world.mask?.(warned) ?? warned;
 }
@@ -372,131 +367,10 @@ function evaluateAborted(scenario: Scenario, world: World, options: RunOptions, 
   });
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
   const aborted = { faults, verdicts: [own, ...others], notApplicable: [], audits: [], isAborted: true };
-  return conclude(scenario, world, options, { ...ended, ...aborted });
+  return conclude(scenario, world, options, { ...ended, ...aborted }, rerunForAudits(scenario, world, options));
 }
 
-interface Finished {
-  readonly params: Readonly<Record<string, unknown>>;
-  readonly planned: FaultSchedule;
-  readonly declared: readonly Check[];
-  readonly faults: readonly FaultOutcome[];
-  readonly injector: Injector;
-  readonly healed: Micros | undefined;
-  readonly recovery: RequiredRecovery;
-  readonly readers: HistoryReaders;
-  readonly board: CheckRunner;
-  readonly isBaseline: boolean;
-  readonly hasOwnFaults: () => boolean;
-  /** Set if an exception has interrupted the last event, so that states can be inconsistent. */
-  readonly isAborted?: boolean;
-  readonly notApplicable: NonNullable<RunResult['notApplicable']>;
-  readonly verdicts: readonly Verdict[];
-  readonly engine: EngineStatistics;
-  readonly audits?: readonly ReturnType<Audit['begin']>[];
-  readonly order?: ChosenOrder | undefined;
-  readonly trace?: Trace | undefined;
-}
-
-function conclude(scenario: Scenario, world: World, options: RunOptions, run: Finished): RunResult {
-  const { params, planned, faults, injector, healed, verdicts, engine, trace } = run;
-  const { sent, duplicated, delivered, dropped, inFlight } = world.network;
-  injector.sightings.lookAround();
-  if (!run.isAborted) measureFigures(world);
-  const measured = world.metrics.toJSON();
-  if (!run.isAborted) assertConserved(world, measured);
-  const rerun: Rerun = (changed) => (world.skippedReruns ? [] : verdictsWith(changed, scenario, options, runAsGiven));
-  const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts, rerun)) ?? []);
-  const ledger = findings.flatMap((one) => one.ledger ?? []);
-  const staleness = findings.flatMap((one) => one.staleness ?? []);
-  const diagnostics = [
-    ...guarded('warnings', () => scenarioWarnings(scenario, params)),
-    ...(run.isAborted ? [] : warningsOf(world, run, engine.reached)),
-    ...(run.board.steadyState?.warnings(verdicts) ?? []),
-    ...findings.flatMap(diagnosticsOf),
-  ];
-  return {
-    schemaVersion: RESULT_SCHEMA_VERSION,
-    version: VERSION,
-    scenario: scenario.name,
-    question: scenario.question,
-    ...lessonOf(scenario, run.hasOwnFaults),
-    ...(scenario.needs && { needs: scenario.needs }),
-    params,
-    durations: Object.keys(scenario.params).filter((name) => scenario.params[name]?.kind === 'duration'),
-    seed: options.seed,
-    ...replayFields(world, options, run),
-    schedule: scheduleJson(planned),
-    faults,
-    ...(healed === undefined ? {} : { healedAt: healed }),
-    ...answerOf(scenario, world, run),
-    ...(ledger.length === 0 ? {} : { ledger }),
-    ...(staleness.length > 0 && { staleness }),
-    nodes: world.nodes.map(nodeOutcome),
-    components: listComponents(world.nodes),
-    phases: injector.sightings.all,
-    ...run.readers.fields,
-    ...printedBy(world),
-    ...sessionsIn(world),
-    ...warningFields(diagnostics),
-    ...(routeWarningsIn(world).length > 0 && { routeWarnings: routeWarningsIn(world) }),
-    metrics: measured,
-    network: { sent, duplicated, delivered, dropped, inFlight },
-    engine,
-    ...(world.traffic === undefined ? {} : { traffic: world.traffic.toJSON() }),
-    ...(trace === undefined
-      ? {}
-      : {
-          trace: {
-            ...trace.toData(
-              world.nodes.map((node) => node.id),
-              world.initialStates,
-              engine.reached,
-            ),
-            customNodes: world.nodes.flatMap(({ id, guard }) => (guard === undefined ? [] : id)),
-            wordings: world.nodes.map(wordingOf),
-          },
-        }),
-    ...(world.guards.listsState && { finalFields: finalFieldsOf(world) }),
-    digest: world.isScreening ? '' : run.isAborted ? world.digest.hex() : digestOf(world),
-  };
-}
-
-/** Returns the options that a replay needs, where they differ from the defaults. */
-function replayFields(world: World, options: RunOptions, { healed, order }: Finished): Partial<RunResult> {
-  const { noise, operations, owedFrom, streams } = options;
-  return {
-    ...(streams === 1 ? { streams } : {}),
-    ...legacyFlagsOf(options),
-    ...(typeof world.sequences === 'object' && { sequences: world.sequences }),
-    ...(world.sequences === 'explore' && { explored: world.explored }),
-    ...(noise === 'nominal' ? { noise } : {}),
-    ...(operations === undefined ? {} : { limited: operations }),
-    ...(world.withholding?.hasLeaked && { hasLeakedOperation: true }),
-    ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),
-    ...(order === undefined ? {} : { order }),
-  };
-}
-
-/** Returns the fields of a result that say what the checks found and whether the scenario expected it. */
-function answerOf(
-  scenario: Scenario,
-  world: World,
-  { params, verdicts, readers, isBaseline, isAborted, notApplicable }: Finished,
-): Pick<RunResult, 'recovery' | 'baseline' | 'notApplicable' | 'status' | 'verdicts' | 'expectation'> {
-  // A search classifies a missed SLO by its recovery.
-  const missesSlo = verdicts.some(({ kind, status }) => kind === 'slo' && status === 'violated');
-  const recoveries = isAborted || (world.isScreening && !missesSlo) ? [] : readers.recoveries();
-  const expected = isBaseline || isAborted ? holds() : guarded('expect', () => scenario.expect(params));
-  return {
-    ...(recoveries.length === 0 ? {} : { recovery: recoveries }),
-    ...(isBaseline ? { baseline: true } : {}),
-    ...(notApplicable.length === 0 ? {} : { notApplicable }),
-    status: statusOf(verdicts),
-    verdicts,
-    expectation: compareExpectation(expected, isAborted ? verdicts.slice(0, 1) : verdicts, notApplicable),
-  };
-}
-
-/** Returns `violated` if any check is violated, otherwise `undecided` if any is undecided, otherwise `held`. */
-const statusOf = (verdicts: readonly Verdict[]): RunResult['status'] =>
-  (['violated', 'undecided'] as const).find((status) => verdicts.some((one) => one.status === status)) ?? 'held';
+const rerunForAudits =
+  (scenario: Scenario, world: World, options: RunOptions): Rerun =>
+  (changed) =>
+    world.skippedReruns ? [] : verdictsWith(changed, scenario, options, runAsGiven);

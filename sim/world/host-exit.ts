@@ -23,14 +23,12 @@ const ending = (name: string): Replacement => ({
   },
 });
 
-/** The signal 0 only tests whether a process exists. */
+/** Only an async node has a process id of its own. */
 const kill: Replacement = {
   call(host, args, original, self) {
     const [pid, signal = 'SIGTERM'] = args;
     const loop = host.node?.eventLoop;
-    if (loop !== undefined) return loop.process.kill(pid, signal);
-    if (signal === 0) return Reflect.apply(original, self, args);
-    throw endProcess(host, 'kill', undefined);
+    return loop === undefined ? Reflect.apply(original, self, args) : loop.process.kill(pid, signal);
   },
 };
 

@@ -28,7 +28,7 @@ test.each(EXITS)('process.%s fails the run, even if the node catches it', async 
   expect(error).toMatch(new RegExp(`^process\\.test\\.ts:\\d+: a .*process\\.${name}\\(.*onExit`));
 });
 
-test.each(EXITS)('process.%s fails the run of an actor too', (_, end) => {
+test.each(EXITS.slice(0, 2))('process.%s fails the run of an actor too', (_, end) => {
   const actor = defineActor({ role: 'worker', init: () => ({}), start: () => caught(end) });
   const scenario = defineScenario({
     name: 'exit',

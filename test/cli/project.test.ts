@@ -17,7 +17,7 @@ export default defineScenario({
   question: 'Is ${name} found?',
   duration: ms(1),
   recovery: false,
-  build: () => ({}),
+  build: ({ world }) => void world.node('n', { actor: { role: 'idle', init: () => ({}) } }),
   checks: () => [always('time passes', () => true)],
   expect: holds(),
 });

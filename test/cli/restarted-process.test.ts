@@ -37,7 +37,7 @@ test('the signal that ends it is named @slow', async () => {
 test('it takes over the port of the debugger, under which a run does not time out @slow', async () => {
   const scenario = `import { always, defineScenario, holds, s } from 'orrery';
     export default defineScenario({ name: 'paused', question: 'Does it wait?', duration: s(1), recovery: false, expect: holds(),
-      build() { ${block(800)} return {}; }, checks: () => [always('true', () => true)] });`;
+      build({ world }) { ${block(800)} world.node('n', { actor: { role: 'idle', init: () => ({}) } }); }, checks: () => [always('true', () => true)] });`;
   const { status, text } = await start(scenario, ['--inspect=127.0.0.1:0']).closed;
   const [first, ...others] = text.match(/(?<=listening on ws:..)[\d.:]+/g) ?? [];
   expect([status, others]).toEqual([0, [first]]);

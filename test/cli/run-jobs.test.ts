@@ -55,7 +55,7 @@ const scenario = (name, parts) => defineScenario({
   duration: s(1),
   recovery: false,
   expect: holds(),
-  build: () => ({}),
+  build: ({ world }) => void world.node('n', { actor: { role: 'idle', init: () => ({}) } }),
   checks: () => [always('fine', () => true)],
   ...parts,
 });

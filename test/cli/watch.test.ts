@@ -21,7 +21,7 @@ export default defineScenario({
   question: 'Does it hold?',
   duration: ms(1),
   recovery: false,
-  build: () => ({}),
+  build: ({ world }) => void world.node('n', { actor: { role: 'idle', init: () => ({}) } }),
   checks: () => [always('it is kept', () => kept)],
   expect: holds(),
 });

@@ -121,6 +121,6 @@ describe('on an untested major version', () => {
 
   test('the opt-out runs it, and other scenarios need none @slow', () => {
     expect(runOnNode99(PROGRAM, { ORRERY_ALLOW_UNTESTED_NODE: '1' })).toMatchObject({ status: 0 });
-    expect(runOnNode99('')).toMatchObject({ status: 0 });
+    expect(runOnNode99("world.node('n', { actor: { role: 'idle', init: () => ({}) } })")).toMatchObject({ status: 0 });
   });
 });

@@ -86,6 +86,8 @@ function packageAdvice(from: string, item: Import): string | undefined {
   const { specifier } = item;
   if (specifier.startsWith('node:')) {
     if (NODE_FOLDERS.includes(from.split('/')[0])) return undefined;
+    // Async nodes get these modules at run time, so that the engine also loads in a browser.
+    if (from.startsWith('sim/async/') && item.typeOnly) return undefined;
     return `imports ${specifier}: only ${NODE_FOLDERS.join('/ and ')}/ touch the machine; pass the value in`;
   }
   const name = specifier.split('/')[0] ?? specifier;

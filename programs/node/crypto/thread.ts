@@ -1,5 +1,6 @@
 /** The thread on which async nodes call the repeatable `crypto` of programs. Their own thread has no access to Node's internals. */
-import { RandomStream, type CryptoFailure, type CryptoRequest, type CryptoResponse } from '../../../sim/internal.ts';
+import type { CryptoFailure, CryptoRequest, CryptoResponse } from '../../../sim/async/computations.ts';
+import { RandomStream } from '../../../sim/internal.ts';
 import { serveCalls } from '../../os/base/blocking-calls.ts';
 import { makeLibrary } from '../library/library.ts';
 import { cryptoModules } from './feature.ts';

@@ -1,6 +1,6 @@
 /** Replaces `internalBinding('zlib')`. An asynchronous write runs synchronously, when its simulated job completes. */
 import type { AsyncResource } from 'node:async_hooks';
-import { deferWrites, ZLIB_STREAMS, type ZlibStream } from '../../../sim/internal.ts';
+import { deferWrites, ZLIB_STREAMS, type ZlibStream } from '../../../sim/async/zlib-streams.ts';
 import { bindingOf } from '../realm/internals.ts';
 import type { Thread } from '../runtime/thread.ts';
 

@@ -1,6 +1,6 @@
 /** The thread's side of `blockingCalls`. */
 import { workerData } from 'node:worker_threads';
-import type { BlockingChannel as Channel, BlockingResponse as Response } from '../../../sim/internal.ts';
+import type { BlockingChannel as Channel, BlockingResponse as Response } from '../../../sim/async/blocking-calls.ts';
 
 const failure = (error: unknown): Response => ({ error: error instanceof Error ? error.message : String(error) });
 

@@ -1,6 +1,6 @@
 /** Computes password hashes, and generates salts with which the runs of a search can share them. */
 import { createHash } from 'node:crypto';
-import { blockingCalls } from '../../../sim/internal.ts';
+import { blockingCalls } from '../../../sim/async/blocking-calls.ts';
 import { asSimulator } from '../base/as-host.ts';
 import { derivedKey } from './derived-keys.ts';
 import type { MachineServices } from '../base/machine-services.ts';

@@ -1,7 +1,7 @@
 /** Calls the engines synchronously, so that SQL takes no virtual time. */
 import { asSimulator } from '../../../programs/os/base/as-host.ts';
 import { isObject } from '../../../sim/base/objects.ts';
-import { blockingCalls } from '../../../sim/internal.ts';
+import { blockingCalls } from '../../../sim/async/blocking-calls.ts';
 import { EngineFailure, StartFailure } from '../engine/failures.ts';
 import type { EngineRequest } from './protocol.ts';
 

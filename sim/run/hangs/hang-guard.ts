@@ -51,13 +51,8 @@ export const disableDefaultHangGuard = (): void => void (isDefault = false);
 
 /** Call it after `build`. Models cannot hang, and programs cannot be interrupted safely. */
 export function hangGuardOf(world: World, guarded: Guarded): HangGuard {
-  const isEnabled = canInterrupt && (isDefault || guarded.limits.eventTimeout !== undefined);
-  const applies =
-    isEnabled &&
-    globalThis.process !== undefined &&
-    world.guards.hasCustomActors &&
-    !world.nodes.some(isProgram) &&
-    !isDebugged();
+  const isEnabled = canInterrupt() && (isDefault || guarded.limits.eventTimeout !== undefined);
+  const applies = isEnabled && world.guards.hasCustomActors && !world.nodes.some(isProgram) && !isDebugged();
   if (applies) return new TimedGuard(world, guarded);
   return { isSliceOver: undefined, boot: () => bootAtOnce(world), run: finished };
 }

@@ -2,6 +2,7 @@
  * Interrupts code on its own thread, with the timeout of `node:vm`. V8 then unwinds the stack without running `catch` or `finally`
  * blocks, including Node's own, so the state that those would have reset needs a repair.
  */
+import { otherRuntime } from '../../base/runtime.ts';
 import { nodeModule, originalOf, withRealHost } from '../../world/host-calls.ts';
 
 export interface Process extends NodeJS.Process {
@@ -25,13 +26,11 @@ export const hasInspector = (): boolean => realProcess().features.inspector;
 /** Whether a debugger can attach to this process. */
 export const isDebugged = (): boolean => hasInspector() && builtIn('node:inspector').url() !== undefined;
 
-const { versions, getBuiltinModule } = globalThis.process ?? {};
-
 /** False in a browser, and in the runtimes that only imitate Node. */
-export const canInterrupt = getBuiltinModule !== undefined && !('bun' in versions) && !('deno' in versions);
+export const canInterrupt = (): boolean => nodeModule('node:vm') !== undefined && otherRuntime() === undefined;
 
 /** Fake timers replace the global object, but not the one of `node:perf_hooks`. */
-const clock = canInterrupt ? builtIn('node:perf_hooks').performance : undefined;
+const clock = canInterrupt() ? builtIn('node:perf_hooks').performance : undefined;
 const now = clock && originalOf(clock.now as () => number);
 
 /** Returns the host's monotonic time in milliseconds, even during a run. */
