@@ -4,7 +4,7 @@ import { isInOwnTurn } from '../sim/async/host-process.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import { oneOf } from '../sim/base/one-of.ts';
 import type { NemesisProfile } from '../sim/faults/nemesis/profile.ts';
-import { profileNamed } from '../sim/faults/nemesis/profiles.ts';
+import { NO_FAULTS, profileNamed } from '../sim/faults/nemesis/profiles.ts';
 import { knownTargets } from '../sim/faults/core/targets.ts';
 import { parseSchedule, scheduleJson, type FaultSchedule } from '../sim/faults/core/schedule.ts';
 import { watchLastingState } from '../sim/run/lasting-state.ts';
@@ -27,7 +27,7 @@ const ALTERNATING = ['random', 'reactive', 'reactive', 'reactive', 'storm', 'sto
 export interface FaultSchedulesOptions {
   /**
    * The fault profile, or its name.
-   * @defaultValue A random one of the scenario's profiles for each schedule.
+   * @defaultValue A random one of the scenario's profiles for each schedule. If it lists none, every schedule is empty.
    */
   readonly profile?: string | NemesisProfile;
   /**
@@ -78,10 +78,9 @@ export function settingOf(scenario: Scenario, options: FaultSchedulesOptions): S
   watchLastingState(scenario);
   const profiles =
     profile === undefined ? nemesis.profiles : [typeof profile === 'string' ? profileNamed(profile) : profile];
-  if (profiles.length === 0) {
-    throw new ConfigError('profile', profile, `a profile, because scenario ${scenario.name} lists none`);
-  }
   oneOf(strategy, STRATEGIES, 'strategy');
+  if (profiles.every((one) => one === NO_FAULTS))
+    return { nemesis, params, profiles: [NO_FAULTS], sources: ['random'] };
   // A pilot run of programs needs Node flags and its own turn of the event loop, which an arbitrary does not have.
   const hasPrograms = nemesis.topology.nodes.some(({ hasSockets }) => hasSockets === true);
   if (hasPrograms && (strategy === 'reactive' || strategy === 'storm'))

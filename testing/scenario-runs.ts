@@ -19,7 +19,7 @@ export const scenarioRuns = (scenario: Scenario, options: FaultSchedulesOptions 
   scenarioParams(scenario, options.params).chain((params): Arbitrary<RunOptions> => {
     const setting = settingOf(scenario, { ...options, params });
     const { nemesis, profiles, sources } = setting;
-    const isOnly = options.strategy === 'storm';
+    const isOnly = options.strategy === 'storm' && sources.includes('storm');
     const calm = schedulesOf(scenario, { ...setting, sources: sources.filter((one) => isOnly || one !== 'storm') });
     const others = fc.record({ seed: seeds(), params: fc.constant(params), faults: calm }, { noNullPrototype: true });
     if (!isOnly && !(sources.includes('storm') && hasStormChecks(nemesis.requirements()))) return others;

@@ -4,7 +4,12 @@ import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
 import { proofName, type ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
 import { conditionsOf } from '../../sim/base/run-seed.ts';
-import { runSeedOf, SEARCH_STRATEGIES, SUBJECTS } from '../../sim/search/strategies/strategy.ts';
+import {
+  runSeedOf,
+  SEARCH_STRATEGIES,
+  SUBJECTS,
+  type EffectiveStrategy,
+} from '../../sim/search/strategies/strategy.ts';
 import { LOSS_CODES, type LossCode } from '../host/watchdog.ts';
 import type { Repeated } from '../search/base/double-run.ts';
 import {
@@ -223,7 +228,7 @@ export const readTask = asItCame<FleetTask>(task);
 const readAnyAnswer = asItCame<TaskResponse>(answer);
 
 /** The settings that determine the seed of each run. */
-export type Seeding = Pick<SearchSetting, 'seed' | 'strategy'>;
+export type Seeding = Pick<SearchSetting, 'seed'> & { readonly strategy: EffectiveStrategy };
 
 /** Returns the response if it is valid and matches this task, seed and strategy, and undefined otherwise. */
 export function readResponse(value: unknown, asked: FleetTask, seeding: Seeding): TaskResponse | undefined {

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, relative } from 'node:path';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { effectiveStrategy } from '../../sim/search/strategies/strategy.ts';
 import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { differences, differencesText } from '../search/base/code-digest.ts';
 import type { Code } from '../../harness/search/shard-record.ts';
@@ -74,7 +75,14 @@ export async function openFleet({ one, code, limit, journalPath, most, notify }:
       return new FleetWorkers({
         setting: whole,
         baseline,
-        tasks: new TaskQueue({ broker, seal, search, seed: setting.seed, strategy: setting.strategy, notify }),
+        tasks: new TaskQueue({
+          broker,
+          seal,
+          search,
+          seed: setting.seed,
+          strategy: effectiveStrategy(setting.strategy, setting.profiles),
+          notify,
+        }),
         announcer: new Announcer(broker, seal, search, { code, setting, way, limit }),
         resultCache: new ResultCache(journal, seal, notify),
         most,

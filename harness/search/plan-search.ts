@@ -9,6 +9,7 @@ import {
   type Scenario,
   type SearchStrategy,
 } from '../../sim/index.ts';
+import { NO_FAULTS } from '../../sim/faults/nemesis/profiles.ts';
 import { defaultBudget } from '../../sim/search/trials/shrink-budget.ts';
 import { minimiseRunsFrom, requireInteger, seedFrom, timeFrom } from '../host/parse-values.ts';
 import { shareOf, type SavedRepro, type SearchPlan, type Shard } from './search-plan.ts';
@@ -145,23 +146,38 @@ function profilesOf(
   args: PlanArguments,
 ): readonly NemesisProfile[] {
   if (args.profile !== undefined) return profilesNamed(args.profile, optionName(args, 'profile'));
-  if (claimed.length > 0) return claimed;
+  if (claimed.length > 0) return alone(claimed, `scenario ${scenario.name}: nemesis.profiles`);
+  if ((args.strategy ?? 'alternate') === 'alternate') return [NO_FAULTS];
   throw new ConfigError(
     optionName(args, 'profile'),
     undefined,
-    `a profile name, because ${scenario.name} does not claim to withstand any`,
+    `a profile name, because the strategy ${args.strategy} injects faults, and ${scenario.name} lists no profile`,
   );
 }
 
 export function profilesNamed(names: readonly string[], option: string): readonly NemesisProfile[] {
   const twice = names.find((name, i) => names.indexOf(name) < i);
   if (twice !== undefined) throw new ConfigError(option, twice, 'each profile only once');
-  return names.map((name) => profileNamed(name, option));
+  return alone(
+    names.map((name) => profileNamed(name, option)),
+    option,
+  );
 }
 
-/** Returns whether the search would only repeat runs without faults, because no fault of its profiles applies to any node. */
+/** Rejects `none` beside other profiles, because it selects other schedules and cannot take turns with them. */
+function alone(profiles: readonly NemesisProfile[], option: string): readonly NemesisProfile[] {
+  if (profiles.length === 1 || !profiles.includes(NO_FAULTS)) return profiles;
+  throw new ConfigError(
+    option,
+    profiles.map(({ name }) => name),
+    `either ${NO_FAULTS.name} or profiles with faults`,
+  );
+}
+
+/** Returns whether the search is meant to inject faults, but no fault of its profiles applies to any node. */
 export function lacksTargets(plan: SearchPlan, { reach, restrictions }: SearchSubject): boolean {
   if (plan.schedules === 0 || plan.from !== undefined || searchesWorkload(plan)) return false;
+  if (plan.profiles.includes(NO_FAULTS) && plan.strategy === 'alternate') return false;
   return [...Object.values(reach), restrictions?.sparedNodes ?? []].every(({ length }) => length === 0);
 }
 
@@ -177,7 +193,10 @@ function shardOf(word: string): Shard {
 /** Returns the base name of the files of a search. */
 export function searchName({ one: { scenario }, seed, params, profiles, strategy, from }: SearchPlan): string {
   const names = profiles.map(({ name }) => name);
-  const usual = nemesisOf(scenario, params).profiles.map(({ name }) => name);
-  const choices = [...(names.join() === usual.join() ? [] : names), ...(strategy === 'alternate' ? [] : [strategy])];
+  const usual =
+    nemesisOf(scenario, params)
+      .profiles.map(({ name }) => name)
+      .join() || NO_FAULTS.name;
+  const choices = [...(names.join() === usual ? [] : names), ...(strategy === 'alternate' ? [] : [strategy])];
   return nameOfSearch(scenario.name, seed, from ? ['from'] : choices, changedParams(scenario, params));
 }

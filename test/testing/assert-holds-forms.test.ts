@@ -22,6 +22,7 @@ test.each([
   ['timeout', '0s'],
   ['profile', 'crash'],
   ['profile', ['crashes', 'crashes']],
+  ['profile', ['crashes', 'none']],
   ['strategy', 'clever'],
   ['jobs', 0],
   ['jobs', 1e6],
@@ -65,7 +66,7 @@ test.each([
   ['assertHolds.schedules', '', { schedules: 0, strategy: 'random' }],
   ['assertHolds.from', '', { from: 'empty' }],
   ['assertHolds.out', '', { out: 'main.mjs/out' }],
-  ['assertHolds.profile', 'nemesis: { profiles: [] }', {}],
+  ['assertHolds.profile', 'nemesis: { profiles: [] }', { strategy: 'storm' }],
 ])('names %s in an error that depends on the scenario or on files @slow', (option, fields, options) => {
   for (const message of messagesOf(fields, options)) {
     expect(message).toContain(option);
@@ -78,11 +79,14 @@ const ACCEPTED = {
   'orrery.known.yaml': '- { scenario: mine, warning: host-async, subject: a promise, reason: It only logs. }',
 };
 const TICKS = 'build: node({ start: (state) => void setInterval(() => (state.count = shared++), 100) })';
+const STARTS_LOST = 'build: node({ init: () => ({ isLost: true }) })';
 const FORGETS = 'build: node({ recover: () => ({ isLost: true }) })';
 
 test.each([
   ['a correct scenario', null, '', {}],
   ['a lost value', /does not hold/, FORGETS, { profile: 'crashes' }],
+  ['a bug that needs a fault, without profiles', null, `${FORGETS}, nemesis: { profiles: [] }`, {}],
+  ['a bug that needs no fault, without profiles', /does not hold/, `${STARTS_LOST}, nemesis: { profiles: [] }`, {}],
   ['a promise in an actor', /is undecided/, LOGS, {}],
   ['an accepted promise', null, LOGS, {}, ACCEPTED],
   ['a variable that outlives a run', /is not deterministic/, TICKS, {}],

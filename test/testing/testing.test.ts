@@ -148,9 +148,17 @@ describe('arbitrary fault schedules', () => {
     }
   });
 
-  test('reject an unknown profile, and a scenario without profiles', () => {
+  test('reject an unknown profile', () => {
     expect(() => faultSchedules(idle(), { profile: 'partition' })).toThrow('did you mean "partitions"?');
-    expect(() => faultSchedules(idle({ profiles: [] }))).toThrow('because scenario idle lists none');
+  });
+
+  test.each(['alternate', 'reactive', 'storm'])('have no faults if the scenario lists no profile: %s', (strategy) => {
+    const scenario = idle({ profiles: [] });
+    expect(fc.sample(faultSchedules(scenario, { strategy }), 20).flat()).toEqual([]);
+    const runs = fc.sample(scenarioRuns(scenario, { strategy }), { numRuns: 20, seed: 1 });
+    expect(runs.flatMap(({ faults }) => faults)).toEqual([]);
+    expect(new Set(runs.map(({ seed }) => seed)).size).toBeGreaterThan(1);
+    expect(fc.sample(faultSchedules(scenario, { profile: 'crashes' }), 20).flat()).not.toEqual([]);
   });
 });
 

@@ -71,11 +71,15 @@ export const USUAL_PROFILES: readonly string[] = Object.values(PROFILES).flatMap
   unrestricted || name === 'shutdowns' ? [] : name,
 );
 
+/** The profile of a search that only varies the seed. It stands for `profiles: []`. */
+export const NO_FAULTS: NemesisProfile = restricted('none', 'no faults; only the seed varies', []);
+
 /**
- * Returns the built-in profile with this name.
+ * Returns the built-in profile with this name. The profile `none` has no faults.
  * @throws ConfigError, with a suggestion, if there is none.
  */
 export function profileNamed(name: string, field = 'profile'): NemesisProfile {
+  if (name === NO_FAULTS.name) return NO_FAULTS;
   const names = Object.keys(PROFILES);
   const profile = Object.hasOwn(PROFILES, name) ? PROFILES[name] : undefined;
   if (profile === undefined) throw new ConfigError(field, name, `one of ${names.join(', ')}${hint(name, names)}`);

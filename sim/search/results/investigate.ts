@@ -13,6 +13,7 @@ import { evenlySpacedInstants, inevitability } from './inevitability.ts';
 import { shrink, type Minimised } from '../shrinking/minimise.ts';
 import { isSafetyFailure, type NecessityOptions, type NecessityRow } from '../shrinking/necessity.ts';
 import { answerOf } from '../trials/oracle.ts';
+import { findFaultless } from '../shrinking/other-seeds.ts';
 import { RegressionTests } from '../shrinking/regression.ts';
 import { reshapeFaults } from '../shrinking/reshape-faults.ts';
 import { searchAgain } from '../shrinking/second-search.ts';
@@ -95,6 +96,8 @@ export interface Investigated {
 }
 
 const INSTANTS = 9;
+/** The share of the budget for runs without faults. They count towards the limit of the second search. */
+const FAULTLESS_SHARE = 1 / 3;
 const OUT_OF_RUNS = 'the analysis used up its budget of runs';
 const ONLY_TRIGGER = 'another finding is the example of its group';
 const NEEDS_REQUESTS = "its faults need the repro's requests, which pasted faults cannot set";
@@ -142,7 +145,10 @@ export function findNew(inquiry: Inquiry, outcome: SearchOutcome): Finding | und
   const { space, runs, property, options } = inquiry;
   const { known = [], stop, isTriggerOnly } = options;
   const storm = isTriggerOnly ? undefined : space.stormAt(outcome.index);
-  if (known.length === 0) return analyse(inquiry, outcome, storm);
+  const { hasAsyncNodes, topology } = space.nemesis;
+  // A trigger must keep its seed, because its example is shrunk from the same schedule.
+  const triesFaultless = hasAsyncNodes === true && !hasPrograms(topology) && !isTriggerOnly;
+  if (known.length === 0) return analyse(inquiry, outcome, { storm, triesFaultless });
   const drawn = space.trialOf(outcome);
   const { open } = runs.counter.during('identify', () => new Triage(space, runs, known, stop).visit(drawn));
   const { trial, way = '' } = open.get(property) ?? {};
@@ -150,15 +156,25 @@ export function findNew(inquiry: Inquiry, outcome: SearchOutcome): Finding | und
   const rerun = { ...outcome, schedule: scheduleJson(trial.faults), violated: [property], ways: [way] };
   const hasSlipped = (one: Finding | undefined): boolean =>
     one?.identities?.some((own) => known.some((entry) => identityKey(entry) === identityKey(own))) === true;
-  let finding = analyse(inquiry, rerun, storm);
+  let finding = analyse(inquiry, rerun, { storm, triesFaultless });
   if (options.minimiseRuns === 0) return finding;
-  // The second search of a storm can find the known failure instead.
-  if (storm !== undefined && hasSlipped(finding)) finding = analyse(inquiry, rerun);
+  // Other runs than the schedule's own can find the known failure instead.
+  if ((storm !== undefined || triesFaultless) && hasSlipped(finding)) finding = analyse(inquiry, rerun);
   // Shrinking has turned the failure into a known one, for example by changing the load.
   return hasSlipped(finding) ? analyse({ ...inquiry, options: { ...options, minimiseRuns: 0 } }, rerun) : finding;
 }
 
-function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): Finding | undefined {
+/** The ways to look for a simpler failure of the same kind, from which shrinking then starts. */
+interface Alternatives {
+  readonly storm?: StormPlan | undefined;
+  readonly triesFaultless?: boolean;
+}
+
+function analyse(
+  inquiry: Inquiry,
+  outcome: SearchOutcome,
+  { storm, triesFaultless }: Alternatives = {},
+): Finding | undefined {
   const { space, runs, property, options } = inquiry;
   if (property === NEVER_HANGS) return describeHang(inquiry, outcome);
   const { safetyOnly, nemesis } = space;
@@ -176,7 +192,12 @@ function analyse(inquiry: Inquiry, outcome: SearchOutcome, storm?: StormPlan): F
   const report = (best: Minimised): void => progress?.(findingOf(best));
   runs.counter.purpose = isTriggerOnly ? 'trigger' : 'shrink';
   runs.limit = most.secondSearch;
-  if (storm !== undefined && budget > 0 && answerOf(runs.of(drawn), property, safetyOnly) === 'same') {
+  const faultless =
+    triesFaultless && budget > 0
+      ? findFaultless(space, runs, drawn, { property, stop, budget: Math.floor(budget * FAULTLESS_SHARE) })
+      : undefined;
+  if (faultless !== undefined) drawn = faultless;
+  else if (storm !== undefined && budget > 0 && answerOf(runs.of(drawn), property, safetyOnly) === 'same') {
     const keep = (trial: Trial): void => {
       drawn = trial;
       report({ trial, ...runs.of(trial), runs: runs.count, steps: {}, ended: 'stopped' });

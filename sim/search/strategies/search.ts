@@ -42,10 +42,12 @@ import { excusingCutOffs } from '../trials/cut-off-minority.ts';
 import { decidedByLongerRun, type Decided } from '../trials/longer-runs.ts';
 import { hasPrograms } from '../trials/shrink-budget.ts';
 import {
+  effectiveStrategy,
   isExtended,
   runSeedOf,
   SEARCH_STRATEGIES,
   turnOf,
+  type EffectiveStrategy,
   type SearchStrategy,
   type Subject,
   type Turn,
@@ -62,8 +64,8 @@ export interface SearchOptions {
   readonly profile: NemesisProfile;
   /**
    * How schedules are generated: `random` without looking at the run, `reactive` just after rare steps of the run,
-   * `storm` for the whole run, or each in turn, with fault-free schedules and drills for programs. With `random`, a seed gives the schedules of versions
-   * before 0.3.0. `systematic` fails each distinct call once in each way that the profile's families allow, and then ends.
+   * `storm` for the whole run, or each in turn, with fault-free schedules for async nodes and programs, and drills for
+   * programs. With `random`, a seed gives the schedules of versions before 0.3.0. `systematic` fails each distinct call once in each way that the profile's families allow, and then ends.
    * @defaultValue `'alternate'`
    */
   readonly strategy?: SearchStrategy;
@@ -141,10 +143,11 @@ const screening = (scenario: Scenario): Scenario => withWorld(scenario, (world) 
 const progressOf = ({ hasOpenLists }: Pilot, progress: PilotProgress | undefined): PilotProgress | undefined =>
   hasOpenLists === true ? undefined : progress;
 
-function subjectOf({ topology }: NemesisOf, requirements: Requirements): Subject {
+function subjectOf({ topology, hasAsyncNodes }: NemesisOf, requirements: Requirements): Subject {
   if (topology.nodes.some((node) => node.hasSockets === true)) return 'programs';
   if (!hasStormChecks(requirements)) return 'objectives';
-  return hasOnlySlos(requirements) ? 'recovery' : 'actors';
+  if (hasOnlySlos(requirements)) return 'recovery';
+  return hasAsyncNodes === true ? 'async' : 'actors';
 }
 
 /** Generates the trials of a search. */
@@ -163,6 +166,7 @@ export class SearchSpace {
   private readonly extension: Extension;
   /** The checks for which a run that ends too early is repeated with a longer one. */
   private readonly extensible: readonly Check[];
+  private readonly strategy: EffectiveStrategy;
   private readonly subject: Subject;
   private readonly measuresRecovery: boolean;
   private readonly lacksRecoveryTime: boolean;
@@ -170,7 +174,9 @@ export class SearchSpace {
   /** @throws ConfigError if a parameter is invalid. */
   constructor(scenario: Scenario, options: SearchOptions) {
     if (options.seed === '') throw new ConfigError('seed', options.seed, 'a non-empty string');
-    oneOf(options.strategy ?? 'alternate', SEARCH_STRATEGIES, 'strategy');
+    const { strategy = 'alternate', profile } = options;
+    oneOf(strategy, SEARCH_STRATEGIES, 'strategy');
+    this.strategy = effectiveStrategy(strategy, [profile.name]);
     this.options = options;
     this.params = readParams(scenario.params, options.params);
     this.nemesis = nemesisOf(scenario, this.params);
@@ -205,8 +211,7 @@ export class SearchSpace {
 
   /** Returns the seed of the run with this index, such as `<seed>/k` for random schedule k. */
   seedAt(index: number): string {
-    const { seed, strategy = 'alternate' } = this.options;
-    return withExtension(runSeedOf(seed, strategy, index, this.subject), this.extensionAt(index));
+    return withExtension(runSeedOf(this.options.seed, this.strategy, index, this.subject), this.extensionAt(index));
   }
 
   /**
@@ -227,7 +232,7 @@ export class SearchSpace {
 
   /** @internal */
   turnAt(index: number): Turn {
-    return turnOf(this.options.strategy ?? 'alternate', index, this.subject);
+    return turnOf(this.strategy, index, this.subject);
   }
 
   /** @internal */
@@ -242,7 +247,7 @@ export class SearchSpace {
     // If the end is fixed, only the start remains to be covered. Storms do that.
     const isWider =
       this.extension.by > 0 || (turn.source === 'storm' && this.nemesis.declared.quietBefore === undefined);
-    return isWider && isExtended(this.options.strategy ?? 'alternate', turn, this.measuresRecovery);
+    return isWider && isExtended(this.strategy, turn, this.measuresRecovery);
   }
 
   /**

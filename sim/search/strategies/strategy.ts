@@ -1,18 +1,26 @@
 /** The ways in which a search generates its schedules. */
+import { NO_FAULTS } from '../../faults/nemesis/profiles.ts';
 import { mix } from '../../random/mix.ts';
 
 /**
  * - `random` draws each schedule without looking at the run.
  * - `reactive` watches a pilot run and injects faults just after rare steps.
  * - `storm` injects faults for the whole run: a bad network, many short faults, and faults after certain kinds of step.
- * - `alternate` uses these three in turn. For programs, it inserts schedules without faults, and drills, which are
- *   sequences of faults on their calls. The faults of a timer drill outlast a timer that the run has shown.
+ * - `alternate` uses these three in turn. For async nodes and programs, it inserts schedules without faults. Programs
+ *   also get drills, which are sequences of faults on their calls. The faults of a timer drill outlast a timer that the
+ *   run has shown.
  * - `systematic` fails each distinct call of a run once in each way, and then ends.
  */
 export const SEARCH_STRATEGIES = ['alternate', 'random', 'reactive', 'systematic', 'storm'] as const;
 
 /** The name of a strategy that generates fault schedules. */
 export type SearchStrategy = (typeof SEARCH_STRATEGIES)[number];
+
+/** A strategy, or `faultless` if the profile has no faults, so that the schedules differ only in their seeds. */
+export type EffectiveStrategy = SearchStrategy | 'faultless';
+
+export const effectiveStrategy = (strategy: SearchStrategy, profiles: readonly string[]): EffectiveStrategy =>
+  strategy === 'alternate' && profiles.includes(NO_FAULTS.name) ? 'faultless' : strategy;
 
 /** How a schedule is generated, and its number among those that are generated that way. */
 export interface Turn {
@@ -32,14 +40,22 @@ interface Phase {
  * The kinds of scenario whose schedules take turns differently. `objectives` has only SLOs, which a storm does not evaluate.
  * In `recovery`, the recovery check is the only one that a storm evaluates.
  */
-export const SUBJECTS = ['actors', 'objectives', 'recovery', 'programs'] as const;
+export const SUBJECTS = ['actors', 'async', 'objectives', 'recovery', 'programs'] as const;
 export type Subject = (typeof SUBJECTS)[number];
 
 /** The first schedules have few faults, because a shallow bug is then quick to shrink. */
-const ACTOR_PHASES: readonly Phase[] = [
+const FIRST_ACTOR_PHASES: readonly Phase[] = [
   { sources: ['random', 'reactive'], rounds: 1 },
   { sources: ['storm', 'storm', 'random', 'reactive'], rounds: 1 },
-  { sources: ['storm', 'storm', 'random', 'storm', 'storm', 'reactive'], rounds: Infinity },
+];
+
+const ACTOR_ROUND: readonly Source[] = ['storm', 'storm', 'random', 'storm', 'storm', 'reactive'];
+
+/** Many bugs of async code need only another timing, so schedules without faults come first. */
+const ASYNC_PHASES: readonly Phase[] = [
+  { sources: ['faultless'], rounds: 3 },
+  ...FIRST_ACTOR_PHASES,
+  { sources: [...ACTOR_ROUND, 'faultless'], rounds: Infinity },
 ];
 
 const LATE_ROUND: readonly Source[] = [
@@ -70,13 +86,14 @@ const PROGRAM_PHASES: readonly Phase[] = [
 ];
 
 const PHASES: Readonly<Record<Subject, readonly Phase[]>> = {
-  actors: ACTOR_PHASES,
+  actors: [...FIRST_ACTOR_PHASES, { sources: ACTOR_ROUND, rounds: Infinity }],
+  async: ASYNC_PHASES,
   objectives: [{ sources: ['random', 'reactive'], rounds: Infinity }],
   recovery: [{ sources: ['random', 'reactive', 'random', 'reactive', 'storm'], rounds: Infinity }],
   programs: PROGRAM_PHASES,
 };
 
-export function turnOf(strategy: SearchStrategy, index: number, subject: Subject): Turn {
+export function turnOf(strategy: EffectiveStrategy, index: number, subject: Subject): Turn {
   if (strategy !== 'alternate') return { source: strategy === 'systematic' ? 'random' : strategy, k: index };
   const earlier: Source[] = [];
   for (const { sources, rounds } of PHASES[subject]) {
@@ -107,7 +124,7 @@ const UNEXTENDED: Readonly<Record<Source, number>> = {
  * Returns whether the faults of this turn may cover the whole workload. The other runs keep a quiet start and end, so that
  * recovery can be measured under the scenario's own load. A hash decides, because profiles take turns by `k`.
  */
-export function isExtended(strategy: SearchStrategy, { source, k }: Turn, measuresRecovery: boolean): boolean {
+export function isExtended(strategy: EffectiveStrategy, { source, k }: Turn, measuresRecovery: boolean): boolean {
   if (strategy === 'random' || strategy === 'systematic') return strategy === 'systematic';
   if (source === 'storm' && !measuresRecovery) return true;
   return k >= UNEXTENDED[source] && (mix(k) & 3) < (source === 'storm' ? 3 : 2);
@@ -126,10 +143,10 @@ const PREFIXES: Readonly<Record<Source, string>> = {
  * Returns the seed of the run with this index, without its extension: `<seed>/k` for random schedule k, `<seed>/rk` for
  * reactive schedule k, and so on. Every systematic schedule has `<seed>/s`. A `t` after the slash varies the timing.
  */
-export function runSeedOf(seed: string, strategy: SearchStrategy, index: number, subject: Subject): string {
+export function runSeedOf(seed: string, strategy: EffectiveStrategy, index: number, subject: Subject): string {
   if (strategy === 'systematic') return `${seed}/s`;
   const { source, k } = turnOf(strategy, index, subject);
-  const mayVary = subject === 'programs' && strategy === 'alternate' && (source !== 'drill' || k > 0);
-  const isVaried = mayVary && (source === 'faultless' || k % 2 === 0);
+  const mayVary = subject === 'programs' && (source !== 'drill' || k > 0);
+  const isVaried = mayVary && (source === 'faultless' || (strategy === 'alternate' && k % 2 === 0));
   return `${seed}/${isVaried ? 't' : ''}${PREFIXES[source]}${k}`;
 }
