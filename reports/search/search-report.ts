@@ -208,7 +208,10 @@ function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonl
       [],
     ),
     // A repro keeps the seed of its storm, although it has only a few faults.
-    listBlock('faults injected', faultTimeTexts(coverage, from === undefined)),
+    listBlock(
+      'faults injected',
+      profile === 'none' ? ['none; only the seed varies'] : faultTimeTexts(coverage, from === undefined),
+    ),
     joinedBlock('never reached', summary.gaps.sometimes),
   ];
   const gaps = [

@@ -23,7 +23,7 @@ import { addCounts, countsIn, totalOf, type RunCounts } from '../trials/run-coun
 import { hasPrograms } from '../trials/shrink-budget.ts';
 import { causesOf, componentCauses, subjectSignature } from '../trials/signature.ts';
 import { NOT_RECOVERED } from '../trials/violation-kind.ts';
-import { failureGroups, kindKey } from './groups.ts';
+import { failureGroups, kindKey, type FailureGroup } from './groups.ts';
 import { groupFindings, type Finding } from './summary.ts';
 
 export interface FindingsOptions {
@@ -102,6 +102,12 @@ const exampleRequest = ({ finding: { index, property } }: Explanation): Wanted =
   property,
   stage: 'example',
 });
+
+/** If the example needs no fault, the faults of an earlier trigger of its kind may only have changed the timing. */
+function findingsToShrink({ example, findings, impact }: FailureGroup): readonly Finding[] {
+  if (example.schedule.length > 0 || impact === 'slo') return [example];
+  return findings.filter((one) => kindKey(one) === kindKey(example));
+}
 
 /** Returns the finding that results from shrinking the faults of a trigger further. */
 function continued(trigger: Finding, example: Finding | undefined): Finding {
@@ -276,7 +282,8 @@ export class Findings {
         this.examples.shift();
       }
       this.examples = failureGroups(this.found)
-        .flatMap(({ example }) => this.explanationOf(example) ?? [])
+        .flatMap(findingsToShrink)
+        .flatMap((finding) => this.explanationOf(finding) ?? [])
         .filter(({ finding, wasExample }) => finding.minimising.isTriggerOnly === true && wasExample !== true);
     } while (this.examples.length > 0);
   }
