@@ -35,14 +35,19 @@ export function headingText(
 export const sourceLineOf = (evidence: FindingEntry['evidence']): string | undefined =>
   evidence?.find(([label]) => label === 'source')?.[1];
 
-/** Says whether and when the system recovered. Returns undefined if that was not measured. */
-export function recoveryText({ recovery, schedule }: Finding): string | undefined {
-  if (recovery === undefined) return undefined;
+/**
+ * Says whether and when the system recovered. Returns undefined if that was not measured. The message of a recovery check
+ * has its own verdict and time, so only the kind of a lasting outage is added to it.
+ */
+export function recoveryText({ recovery, measuresRecovery, schedule }: Finding): string | undefined {
+  if (recovery === undefined || (measuresRecovery && recovery.status !== 'not recovered')) return undefined;
   if (recovery.status === 'undecided') return `undecided: ${recovery.reason}`;
-  if (recovery.status === 'not recovered' && recovery.idle)
-    return `not in this run: goodput is still low ${length(recovery.observedUs)} after the last fault. Nothing is overloaded, so the system is stuck or waiting for a timer`;
-  if (recovery.status === 'not recovered')
-    return `never (metastable): goodput is still low ${length(recovery.observedUs)} after the last fault, and is not improving`;
+  if (recovery.status === 'not recovered') {
+    const low = `goodput ${measuresRecovery ? 'stays low' : `is still low ${length(recovery.observedUs)}`} after the last fault`;
+    return recovery.idle
+      ? `not in this run: ${low}. Nothing is overloaded, so the system is stuck or waiting for a timer`
+      : `never (metastable): ${low}, and is not improving`;
+  }
   const since = schedule.some(({ stays }) => stays === true) ? 'although a fault remains' : 'after the last fault';
   return `goodput is back ${recovery.timeUs === 0 ? 'immediately' : length(recovery.timeUs)} ${since}`;
 }

@@ -66,9 +66,10 @@ const WORK_CODES = [
   'hidden-duplicates',
   'wrong-result',
   'hanging-operation',
+  'late-recovery',
 ];
 
-/** Returns whether a warning is about harm that no fault excuses. The commands that inject their own faults report these. */
+/** Returns whether a warning is about harm that no fault excuses, or that outlasts the faults. The commands that inject their own faults report these. */
 export const isAboutWork = ({ code }: Identity): boolean => WORK_CODES.includes(code);
 
 /** A warning that a team has accepted. Without a `cause`, it accepts all causes. */

@@ -1,26 +1,53 @@
 /**
  * The default recovery check. In addition to its own checks, a scenario with clients must recover its goodput after the
- * last fault heals.
+ * last fault heals. If it states no deadline, late-recovery.ts decides about a run that misses the default one.
  */
 import { ConfigError } from '../base/errors.ts';
+import { guarded } from '../base/guarded.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
-import type { Check } from '../check/core/check.ts';
+import type { Warning } from '../base/warning.ts';
+import type { Check, RunView } from '../check/core/check.ts';
 import { titleAndId } from '../check/core/built-in-ids.ts';
 import { defaultChecksIn } from '../check/core/default-checks.ts';
 import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 import type { RequestTotals } from './history-readers.ts';
-import { USES_DEFAULT_CHECKS, type Scenario } from './scenario.ts';
+import { decideLateRecovery } from './late-recovery.ts';
+import type { RunLonger } from './reruns.ts';
+import { hasDefaultRecovery, USES_DEFAULT_CHECKS, type Scenario } from './scenario.ts';
 
 /** The minimum period over which goodput is measured after the faults. */
 const SHORTEST_AFTERMATH: Micros = s(1);
+
+const namesRecovery = (name: string): boolean => name === GOODPUT_RECOVERS || name === titleAndId(GOODPUT_RECOVERS).id;
+
+type Params = Readonly<Record<string, unknown>>;
+
+/** Returns whether a scenario asks for a recovery deadline: it sets `recovery`, or expects the check to be violated. */
+function statesDeadline(scenario: Scenario, params: Params): boolean {
+  if (!hasDefaultRecovery(scenario)) return true;
+  const expected = guarded('expect', () => scenario.expect(params));
+  return expected.kind === 'violates' && expected.checks.some(namesRecovery);
+}
+
+/** Returns the checks that must not end a search before it has tested those that the scenario declares. */
+export function secondaryChecks(scenario: Scenario, params: Params, declared: readonly Check[]): readonly string[] {
+  const isSecondary =
+    declared.some(({ kind }) => kind !== 'sometimes') &&
+    !declared.some(({ name, id = name }) => namesRecovery(name) || namesRecovery(id)) &&
+    !statesDeadline(scenario, params);
+  return isSecondary ? [GOODPUT_RECOVERS] : [];
+}
 
 export class RequiredRecovery {
   /** The scenario's checks, plus the default recovery check unless it declares its own. */
   readonly checks: readonly Check[];
   /** The reason why recovery cannot be evaluated. It is undefined if it can, or if recovery is not required. */
   unjudged: string | undefined;
+  /** Set if goodput has missed the default deadline without failing the run. */
+  warning: Warning | undefined;
+  private readonly scenario: Scenario;
   /** The time from which goodput must have recovered. It is undefined unless the default check was added. */
   private readonly from: Micros | undefined;
 
@@ -30,16 +57,16 @@ export class RequiredRecovery {
     const ids = checks.map(({ name, id = name }) => id);
     const twice = [names, ids].flatMap((all) => all.filter((name, i) => all.indexOf(name) !== i))[0];
     if (twice !== undefined) throw new ConfigError(`scenario ${scenario.name}: checks`, twice, 'unique check names');
+    this.scenario = scenario;
     this.checks = checks;
     const { recovery } = scenario;
     if (recovery === false || healed === undefined || healed === 0) return;
     // The progress check of programs takes its place, because it allows for TCP's backoff and supervisors' delays.
     if (USES_DEFAULT_CHECKS in scenario && defaultChecksIn(world).some((one) => !one.keepsRecoveryCheck)) return;
-    const recoveryId = titleAndId(GOODPUT_RECOVERS).id;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
     if (missing > 0)
       this.unjudged = `the run would have to last ${durationText(Math.ceil(missing / 1_000) * 1_000)} longer`;
-    else if (![...names, ...ids].some((name) => name === GOODPUT_RECOVERS || name === recoveryId)) {
+    else if (![...names, ...ids].some(namesRecovery)) {
       this.checks = [...checks, goodputRecovers({ within: recovery })];
       this.from = healed + recovery;
     }
@@ -52,5 +79,19 @@ export class RequiredRecovery {
     if (this.from === undefined || lastOpen >= this.from) return verdicts;
     if (count > 0) this.unjudged = 'clients sent no requests after the recovery period';
     return verdicts.filter(({ check }) => check !== GOODPUT_RECOVERS);
+  }
+
+  /** Returns the verdicts, in which a missed deadline that the scenario does not state is decided by longer runs. */
+  withoutDefaultDeadline(
+    verdicts: readonly Verdict[],
+    params: Params,
+    view: RunView,
+    runLonger: RunLonger | undefined,
+  ): readonly Verdict[] {
+    const missed = verdicts.find(({ check, status }) => check === GOODPUT_RECOVERS && status === 'violated');
+    if (this.from === undefined || missed === undefined || statesDeadline(this.scenario, params)) return verdicts;
+    const decided = decideLateRecovery(missed, view, runLonger);
+    this.warning = decided.warning;
+    return verdicts.flatMap((verdict) => (verdict === missed ? (decided.verdict ?? []) : verdict));
   }
 }

@@ -1,14 +1,15 @@
 /** The further runs that checks ask for. */
 import { ConfigError, SimulationError } from '../base/errors.ts';
+import { conditionsOf } from '../base/run-seed.ts';
 import type { Micros } from '../base/time.ts';
-import type { FaultlessRun } from '../check/core/check.ts';
+import type { Check, FaultlessRun } from '../check/core/check.ts';
 import type { Extend } from '../check/core/default-checks.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 import type { RunResult } from './result.ts';
 import type { RunOptions } from './run.ts';
 import { holds, type FinishedRun, type Scenario } from './scenario.ts';
-import { sharedBaseline } from './shared-baseline.ts';
+import { sharedBaseline, withOwnBaseline } from './shared-baseline.ts';
 import { withWorld } from './with-world.ts';
 
 /** It is a parameter, because it calls these functions. */
@@ -72,6 +73,29 @@ export function extender(
     const faults = planned.filter(({ at }) => at < end);
     unlessAborted(prepared, { ...options, faults, record: false, traffic: false, reruns: false }, run);
     return last as World;
+  };
+}
+
+/** Repeats the run with another duration, which its load receives too, and with only these checks. Returns undefined if it aborts. */
+export type RunLonger = (duration: Micros, checks: readonly Check[]) => RunResult | undefined;
+
+/** Returns undefined if the run cannot be repeated. A director serves only one run. */
+export function longerRunner(
+  { scenario, faults: planned, end }: Pick<FinishedRun, 'scenario' | 'faults' | 'end'>,
+  options: RunOptions,
+  run: Run,
+): RunLonger | undefined {
+  if (options.director !== undefined) return undefined;
+  return (duration, checks) => {
+    const { review: _, steadyState: __, ...plain } = unevaluated(withOwnBaseline(scenario));
+    const longer = withWorld({ ...plain, duration: () => duration, checks: () => checks }, (world) => {
+      world.isScreening = true;
+      world.guards.asyncObserver = {};
+    });
+    const seed = conditionsOf(options.seed).base;
+    const faults = planned.filter(({ at }) => at < end);
+    const silent = { record: false, traffic: false, history: 'auto', reruns: false } as const;
+    return unlessAborted(longer, { ...options, ...silent, seed, faults }, run);
   };
 }
 

@@ -34,7 +34,7 @@ import type { Streams } from '../random/seed-key.ts';
 import { originOf } from './own-faults.ts';
 import type { Scenario } from './scenario.ts';
 import { runExperiment } from './experiment-run.ts';
-import { baselineRun, extender, reviewed, verdictsWith } from './reruns.ts';
+import { baselineRun, extender, longerRunner, reviewed, verdictsWith } from './reruns.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
 import type { World } from '../world/world.ts';
 import { varyTiming, worldOf } from './world-of.ts';
@@ -317,6 +317,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     declared,
     checks,
     recovery,
+    params: ended.params,
     requests,
     events: engine.events,
     isBaseline,
@@ -327,6 +328,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     withoutFaults,
     review: (given) => reviewed(given, finished, options, runAsGiven),
     extend: extender(finished, options, runAsGiven),
+    runLonger: world.queue.isClosed ? undefined : longerRunner(finished, options, runAsGiven),
     rerun: world.isScreening || options.reruns === false ? undefined : rerun,
   });
   if (world.nodes.length === 0 && verdicts.length > 0 && statusOf(verdicts) === 'held') {

@@ -135,7 +135,7 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    * The maximum time from the healing of the last fault until goodput is back to half of its earlier level. This is
    * checked in every scenario whose clients record operations. `false` disables the check. A scenario of programs
    * without `checks` has it only if `recovery` is set.
-   * @defaultValue `'5s'`
+   * @defaultValue No deadline. More than 5 s is a warning, and the check fails only if goodput stays low in a much longer run.
    */
   readonly recovery?: Duration | false;
   /**
@@ -176,6 +176,14 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
 
 /** Marks a scenario that sets neither `checks` nor `recovery`. A field would make its copy an invalid specification. */
 export const USES_DEFAULT_CHECKS = Symbol.for('orrery.usesDefaultChecks');
+
+/** Marks a scenario that does not set `recovery`. */
+const OMITS_RECOVERY = Symbol.for('orrery.omitsRecovery');
+export const DEFAULT_RECOVERY: Micros = s(5);
+
+/** Returns whether `recovery` is the default. A copy of a scenario keeps the mark, but can set another time. */
+export const hasDefaultRecovery = (scenario: Pick<ScenarioSpec<ParamSpecs, unknown>, 'recovery'>): boolean =>
+  scenario.recovery === undefined || (OMITS_RECOVERY in scenario && scenario.recovery === DEFAULT_RECOVERY);
 
 /** @internal A run whose faults have all healed or stay. */
 export interface FinishedRun {
@@ -320,7 +328,8 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     ...labelsFrom(spec, where),
     params: checkParamSpecs(spec.params ?? {}, `${where}: params`),
     seed: spec.seed ?? name,
-    recovery: spec.recovery === false ? false : parseDuration(spec.recovery ?? s(5), `${where}: recovery`),
+    recovery: spec.recovery === false ? false : parseDuration(spec.recovery ?? DEFAULT_RECOVERY, `${where}: recovery`),
+    ...(hasDefaultRecovery(spec) && { [OMITS_RECOVERY]: true }),
     ...((spec.checks ?? spec.recovery) === undefined && { [USES_DEFAULT_CHECKS]: true }),
     limits: spec.limits ?? {},
     ...(spec.needs === undefined ? {} : { needs: checkNeeds(spec.needs, `${where}: needs`) }),

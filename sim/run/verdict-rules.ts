@@ -1,6 +1,6 @@
 /**
  * The rules that turn the verdicts of a run's checks into those of its result, in order. A rule can add a verdict,
- * remove one, or make one undecided. No rule changes a status to `held` or `violated`.
+ * remove one, or make one undecided. No rule changes a status to `violated`, and only a longer run can change one to `held`.
  */
 import type { Micros } from '../base/time.ts';
 import {
@@ -21,6 +21,7 @@ import type { World } from '../world/world.ts';
 import { withClearMessage } from './clear-messages.ts';
 import type { RequestTotals } from './history-readers.ts';
 import type { RequiredRecovery } from './required-recovery.ts';
+import type { RunLonger } from './reruns.ts';
 import { undecidedIfStepsMissed } from './resolve-steps.ts';
 
 /** The facts about an ended run that the rules read. */
@@ -32,6 +33,7 @@ interface RunFacts {
   /** The checks that ran, in the order of their verdicts. */
   readonly checks: readonly Check[];
   readonly recovery: RequiredRecovery;
+  readonly params: Readonly<Record<string, unknown>>;
   readonly requests: RequestTotals;
   readonly events: number;
   readonly isBaseline: boolean;
@@ -45,6 +47,7 @@ interface RunFacts {
   /** Undefined if the run may not be repeated. */
   readonly rerun: Rerun | undefined;
   readonly extend?: Extend | undefined;
+  readonly runLonger?: RunLonger | undefined;
 }
 
 interface VerdictRule {
@@ -53,8 +56,8 @@ interface VerdictRule {
   readonly reason: string;
   /** Why it has its place in the list. */
   readonly place: string;
-  /** The statuses of the verdicts that it may add, remove, or change to `undecided`. A test enforces them. */
-  readonly may: Readonly<Partial<Record<'add' | 'remove' | 'withhold', readonly Status[]>>>;
+  /** The statuses of the verdicts that it may add, remove, change to `undecided`, or change to `held`. A test enforces them. */
+  readonly may: Readonly<Partial<Record<'add' | 'remove' | 'withhold' | 'pass', readonly Status[]>>>;
   apply(verdicts: readonly Verdict[], run: RunFacts): readonly Verdict[];
 }
 
@@ -80,6 +83,14 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     place: 'Before "steady state", so that a removed verdict does not trigger a rerun.',
     may: { remove: ['held', 'violated', 'undecided'] },
     apply: (verdicts, { recovery, requests }) => recovery.judged(verdicts, requests),
+  },
+  {
+    name: 'late recovery',
+    reason: 'A deadline that the scenario does not state must not fail it.',
+    place: 'After the rules that remove a recovery verdict, so that a removed verdict does not trigger a longer run.',
+    may: { remove: ['violated'], pass: ['violated'] },
+    apply: (verdicts, { recovery, params, board, runLonger }) =>
+      recovery.withoutDefaultDeadline(verdicts, params, board.view, runLonger),
   },
   {
     name: 'assertions and default checks',

@@ -5,25 +5,31 @@
  * Outcomes are processed in schedule order, and so are investigations (results/findings.ts). The summary therefore depends
  * only on how many schedules ran. If a search is stopped, the outcomes after a gap are discarded.
  */
+import { secondaryChecks } from '../run/required-recovery.ts';
 import type { KnownSummary } from './known/known-finding.ts';
 import type { TriagedOutcome } from './known/triage.ts';
 import { EarlyStop } from './results/early-stop.ts';
 import { Findings, type Examined, type FailedSchedule, type FindingsOptions, type Wanted } from './results/findings.ts';
 import type { SearchSummary } from './results/summary.ts';
 import { Tally, type SearchSubject } from './results/tally.ts';
+import type { SearchSpace } from './strategies/search.ts';
 import { hasPrograms } from './trials/shrink-budget.ts';
 
-export interface CoordinatorOptions extends Pick<FindingsOptions, 'nodes' | 'minimised' | 'objectives'> {
+export interface CoordinatorOptions extends Pick<FindingsOptions, 'nodes' | 'minimised' | 'objectives' | 'secondary'> {
   /** The number of schedules, or Infinity. Their indices start at `from`, and rise by `step`. */
   readonly count: number;
   readonly from?: number | undefined;
   readonly step?: number | undefined;
-  /** Whether the first failure is the last schedule. */
+  /** Whether the first failure is the last schedule, unless it violates only `secondary` checks. */
   readonly bail?: boolean | undefined;
   /** Whether a failed search ends once it finds nothing new, and spends little on further triggers. */
   readonly stopsEarly?: boolean | undefined;
   readonly known?: KnownSummary | undefined;
 }
+
+/** Returns the `secondary` checks of a search. */
+export const secondaryChecksOf = ({ scenario, params, nemesis }: SearchSpace): readonly string[] =>
+  secondaryChecks(scenario, params, nemesis.requirements().checks);
 
 /** A schedule that counts for the result. `failed` is set if it has a failure that is not accepted. */
 export interface ProcessedSchedule {
@@ -50,10 +56,15 @@ export class Coordinator {
   private taken = 0;
 
   constructor(options: CoordinatorOptions) {
-    const { stopsEarly, known } = options;
+    const { bail, stopsEarly, known } = options;
     this.options = options;
     this.tally = new Tally(known);
-    this.findings = new Findings({ ...options, isFrugal: stopsEarly, hasKnown: (known?.entries.length ?? 0) > 0 });
+    this.findings = new Findings({
+      ...options,
+      secondary: bail ? options.secondary : [],
+      isFrugal: stopsEarly,
+      hasKnown: (known?.entries.length ?? 0) > 0,
+    });
     this.earlyStop = new EarlyStop(hasPrograms(options) ? 'programs' : 'models', this.tally);
   }
 
@@ -140,6 +151,7 @@ export class Coordinator {
   /** `done` is the number of schedules up to and including this one. */
   private addFailure(failed: FailedSchedule, done: number): void {
     this.failures.push(failed);
+    if (failed.violated.every((check) => this.options.secondary?.includes(check))) return;
     this.earlyStop.add(failed, done);
     if (this.options.bail) this.complete();
   }

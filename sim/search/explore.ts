@@ -3,7 +3,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { wholeNumber } from '../base/numbers.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { Coordinator } from './coordinator.ts';
+import { Coordinator, secondaryChecksOf } from './coordinator.ts';
 import { parseKnownFindings, type KnownFinding } from './known/known-finding.ts';
 import { preferringNew } from './known/prefer-new.ts';
 import { selectKnown } from './known/select.ts';
@@ -89,12 +89,14 @@ export function* explore(
     futures,
     countsEvents: stopEarly && budget === undefined,
   };
+  const secondary = secondaryChecksOf(space);
   const search = new Coordinator({
     nodes,
     count: Math.ceil(count),
     from: wholeNumber(from, 'from', { min: 0 }),
     step: wholeNumber(step, 'step'),
     minimised: budget !== 0,
+    secondary,
     ...(stopEarly && { stopsEarly: true, objectives: space.objectives }),
     known: all.length > 0 ? selectKnown(all, scenario, nodes, (i) => `explore.known[${i}]`) : undefined,
   });
@@ -112,7 +114,7 @@ export function* explore(
     const fresh = findings.found.find((one) => !groupKeysOf(one).some((key) => seen.has(key)));
     if (fresh === undefined || task.stage === 'example') continue;
     yield { kind: 'finding', finding: fresh };
-    if (bail) break;
+    if (bail && !secondary.includes(fresh.property)) break;
   }
   return search.summary(subject);
 }

@@ -9,11 +9,13 @@ import { START_UP_FAILURE } from '../../sim/check/core/start-up.ts';
 import { steadyStateRules } from '../../sim/check/steady-state/steady-state.ts';
 import { RequiredRecovery } from '../../sim/run/required-recovery.ts';
 import { applyVerdictRules, VERDICT_RULES } from '../../sim/run/verdict-rules.ts';
+import { scenarioOf } from '../run/ticking.ts';
 
 const END = s(30);
-const CONDITIONS = 'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped cut'.split(
-  ' ',
-);
+const CONDITIONS =
+  'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped cut default recovers'.split(
+    ' ',
+  );
 
 function verdictOf({ name, kind = 'always', group }, outcome) {
   const base = { check: name, id: name, kind, message: '', ...(group && { type: group, scope: name }) };
@@ -39,9 +41,15 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
     nodes: [{ id: 'api', actor: { spec } }],
     conditions: { extension: when('extended', { by: s(5) }) },
   };
-  const view = { end: END, firstFaultAt: when('early', s(1)) ?? s(5) };
+  const view = { end: END, faults: [], firstFaultAt: when('early', s(1)) ?? s(5) };
   const declared = own.map((check, i) => ({ name: `check ${i}`, ...check }));
-  const recovery = new RequiredRecovery({ recovery: s(5) }, world, declared, s(10), END);
+  const recovery = new RequiredRecovery(
+    when('default', scenarioOf({})) ?? { recovery: s(5) },
+    world,
+    declared,
+    s(10),
+    END,
+  );
   const steady = steadyStateRules(when('worsens', { from: 0, until: END, peakAt: s(40), durationParam: 'duration' }));
   const facts = {
     world,
@@ -52,6 +60,8 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
     recovery,
     requests: { count: 1, ok: when('idle', 0) ?? 1, lastOpen: when('unloaded', 0) ?? END },
     events: 1,
+    runLonger: (_, [check]) =>
+      when('recovers', { verdicts: [{ ...verdictOf(check, 'held'), measured: { value: s(9) } }] }),
     isBaseline: conditions.includes('baseline'),
     firstFaultAt: view.firstFaultAt,
     lateFaults: when('late', ['f1']) ?? [],
@@ -81,6 +91,7 @@ function changesBetween(before, after) {
     if (from === to) return [];
     if (from === '') return `add ${to}`;
     if (to === '') return `remove ${from}`;
+    if (to === 'held') return `pass ${from}`;
     return to === 'undecided' ? `withhold ${from}` : `change ${from} to ${to}`;
   });
 }

@@ -1,6 +1,6 @@
 /** Drives the coordinator of a search (sim/search/coordinator.ts) with several workers, and handles time limits and lost workers. */
 import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../../sim/index.ts';
-import { Coordinator } from '../../../sim/search/coordinator.ts';
+import { Coordinator, secondaryChecksOf } from '../../../sim/search/coordinator.ts';
 import { wantedKey } from '../../../sim/search/results/findings.ts';
 import { withExperiments } from '../../../sim/search/results/experiment-summary.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
@@ -99,6 +99,7 @@ export class SearchRun implements Interruptible {
       ...plan,
       nodes: topologyOf(scenario, params).nodes,
       objectives: this.objectives,
+      secondary: secondaryChecksOf(this.mixed.spaceAt(0)),
       minimised: plan.minimiseRuns > 0,
       count: shareOf(shard, plan.schedules),
       from: shard.number - 1,

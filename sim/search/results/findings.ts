@@ -33,6 +33,8 @@ export interface FindingsOptions {
   readonly minimised: boolean;
   /** The SLOs whose misses are only reduced to their triggers, unless the system does not recover. */
   readonly objectives?: readonly string[] | undefined;
+  /** The default checks that must not hide a declared one. They end no search, and have one finding each under `bail`. */
+  readonly secondary?: readonly string[] | undefined;
   /**
    * Whether to spend few runs. All failures are then only reduced to their triggers. After the first of its kind, a failure
    * waits for `close`, so that the runs go to those with the fewest kinds of fault.
@@ -339,7 +341,7 @@ export class Findings {
 
   private explains(known: Explanation, { property, way }: Violation, causes: readonly string[]): boolean {
     if (known.property !== property) return false;
-    if (!this.options.minimised) return true;
+    if (!this.options.minimised || this.options.secondary?.includes(property)) return true;
     if (known.finding.signature === subjectSignature(property, way)) return true;
     return known.way === way && known.causes.every((cause) => causes.includes(cause));
   }

@@ -59,7 +59,7 @@ export interface SloFailure {
 
 type SloFields = Pick<
   Finding,
-  'signature' | 'recovery' | 'singlePointOfFailure' | 'severity' | 'triggers' | 'affectsClients'
+  'signature' | 'recovery' | 'measuresRecovery' | 'singlePointOfFailure' | 'severity' | 'triggers' | 'affectsClients'
 >;
 
 /** Returns the fields that a finding has if its check is an SLO. It looks for a single point of failure only if `probes`. */
@@ -72,13 +72,19 @@ export function describeSloFailure(failure: SloFailure, runs: TrialRuns, probes:
   const affectsClients = trigger.targets?.some(
     ({ component, family }) => family !== 'load' && clients.includes(component),
   );
-  const common = { severity: trigger.severity, triggers: [trigger], ...(affectsClients && { affectsClients }) };
+  const measuresRecovery = verdict.measured?.metric === 'recovery time';
+  const common = {
+    severity: trigger.severity,
+    triggers: [trigger],
+    ...(measuresRecovery && { measuresRecovery }),
+    ...(affectsClients && { affectsClients }),
+  };
   if (faults.length === 0) return { ...common, signature: `${property} · no fault` };
   const recovery = recoveryOf(trial, result, runs);
   if (recovery.status === 'not recovered')
     return { ...common, recovery, signature: `${NOT_RECOVERED} · ${componentsOf(faults, topology).join('+')}` };
   // Redundancy is not the remedy for a slow recovery from a fault that has ended.
-  const isSlowRecovery = verdict.measured?.metric === 'recovery time' && faults.every(({ stays }) => stays !== true);
+  const isSlowRecovery = measuresRecovery && faults.every(({ stays }) => stays !== true);
   // A node whose failover takes longer than the probe's crash is no single point of failure.
   const params = topology.fastFailover === undefined ? trial.params : { ...trial.params, ...topology.fastFailover };
   const runWith = (others: FaultSchedule, seed = trial.seed): Attempt => runs.of({ params, seed, faults: others });

@@ -141,6 +141,8 @@ export interface Finding extends FaultPlaces {
   readonly repro?: Repro;
   /** Whether and when goodput recovered from the shrunk faults, at full load. Only scenarios with SLOs have it. */
   readonly recovery?: Aftermath;
+  /** Set if the violated check measures recovery itself, so that `message` has the time. */
+  readonly measuresRecovery?: true;
   /** The size of the shrunk faults. Only the failure of an SLO has it. */
   readonly severity?: FaultSeverity;
   /** Set if the faults of an SLO failure affect a client, which no design can prevent from missing its SLO. */

@@ -1,0 +1,99 @@
+/**
+ * Decides about a run that has missed the default recovery deadline. The scenario has not asked for that deadline, so the
+ * run is repeated for longer, with its load. Only goodput that stays low there is a violation, and the rest is a warning.
+ */
+import { durationText, ms, s, type Micros } from '../base/time.ts';
+import { warning, type Warning } from '../base/warning.ts';
+import type { RunView } from '../check/core/check.ts';
+import type { Verdict } from '../check/core/verdict.ts';
+import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';
+import type { RunLonger } from './reruns.ts';
+import { DEFAULT_RECOVERY } from './scenario.ts';
+
+/** A load that cannot be extended must show low goodput for this long. */
+const SHORTEST_OUTAGE: Micros = s(15);
+/** The first longer run adds the length of the run, and at least this time. */
+const LEAST_ADDED: Micros = s(30);
+/** The second adds this multiple of that time. Goodput must be back before its last part, so that flapping is no recovery. */
+const MULTIPLE = 5;
+/** A system that is still down after so many events gets no second run. */
+const MOST_EVENTS = 500_000;
+/** A fault that never heals may cost capacity, so it fails the run only if goodput stays below this share of its baseline. */
+const DOWN = { name: 'goodput is not down', share: 0.1 } as const;
+
+const AS_CHECK = `To make this a failure, add recovery: '${durationText(DEFAULT_RECOVERY)}' to the scenario; recovery: false hides it`;
+const OPTION =
+  "This default check has extended the run. The scenario's option `recovery` sets a deadline, and `recovery: false` turns the check off";
+
+interface Observation {
+  /** The verdict of the recovery check in a longer run. */
+  readonly recovery: Verdict | undefined;
+  /** The verdict that can fail the run. */
+  readonly outage: Verdict | undefined;
+  readonly events: number;
+}
+
+/** The verdict is absent if the runs show neither a recovery nor a lasting outage. */
+interface Decision {
+  readonly verdict?: Verdict;
+  readonly warning?: Warning;
+}
+
+const timeOf = (verdict: Verdict | undefined): Micros | undefined => verdict?.measured?.value ?? undefined;
+
+export function decideLateRecovery(missed: Verdict, view: RunView, runLonger: RunLonger | undefined): Decision {
+  const isPermanent = view.faults.some(({ fault }) => fault?.stays === true);
+  const { recovery, outage } = (runLonger && observeLonger(view, isPermanent, runLonger)) ?? {};
+  if (outage?.status === 'violated') return { verdict: asOutage(missed, outage) };
+  const time = recovery?.status === 'violated' ? undefined : (timeOf(missed) ?? timeOf(recovery));
+  if (time !== undefined) return asRecovered(missed, time);
+  const cause = isPermanent && outage?.status === 'held' ? 'permanent-fault' : 'not-observed';
+  const reason =
+    cause === 'permanent-fault'
+      ? 'Some requests still succeed, and a fault never heals'
+      : 'A longer run did not show whether it recovers, for example because the load ends';
+  return { warning: warning('late-recovery', '', `${missed.message}. ${reason}. ${AS_CHECK}`, cause) };
+}
+
+function observeLonger({ end, healedAt = end }: RunView, isPermanent: boolean, runLonger: RunLonger): Observation {
+  const observe = (duration: Micros, within: Micros): Observation => {
+    const checks = [goodputRecovers({ within }), ...(isPermanent ? [goodputRecovers({ ...DOWN, within })] : [])];
+    const { verdicts = [], engine } = runLonger(duration, checks) ?? {};
+    const named = (name: string): Verdict | undefined => verdicts.find(({ check }) => check === name);
+    const recovery = named(GOODPUT_RECOVERS);
+    const outage = isPermanent ? unlessServing(named(DOWN.name)) : recovery;
+    return { recovery, outage, events: engine?.events ?? 0 };
+  };
+  const added = Math.max(end, LEAST_ADDED);
+  const first = observe(end + added, SHORTEST_OUTAGE);
+  if (first.recovery?.status !== 'violated') return first;
+  const staysLow = timeOf(first.recovery) === undefined;
+  if (staysLow && (first.outage?.status === 'held' || first.events > MOST_EVENTS)) return first;
+  const within = Math.floor((end - healedAt + (MULTIPLE - 1) * added) / s(1)) * s(1);
+  const second = observe(end + MULTIPLE * added, within);
+  // The second run can exceed a limit of the scenario, or outlast the load.
+  return second.outage === undefined || second.outage.status === 'undecided' ? first : second;
+}
+
+/** A fault that fails requests at random causes streaks that count as relapses, so the average success rate decides. */
+function unlessServing(down: Verdict | undefined): Verdict | undefined {
+  if (down?.status !== 'violated') return down;
+  const { after, wanted } = down.witness?.facts ?? {};
+  return Number(after) > DOWN.share * Number(wanted) ? { ...down, status: 'held' } : down;
+}
+
+/** The witness keeps its time, because reports show the original run. */
+function asOutage(missed: Verdict, { message: sentence, measured }: Verdict): Verdict {
+  const message = `${sentence}. ${OPTION}`;
+  const witness = missed.witness && { ...missed.witness, sentence: message };
+  return { ...missed, message, ...(witness && { witness }), ...(measured && { measured }) };
+}
+
+function asRecovered(missed: Verdict, time: Micros): Decision {
+  const { witness: _, measured: __, ...rest } = missed;
+  const message = `goodput was back ${durationText(Math.round(time / ms(1)) * ms(1))} after the last fault`;
+  const verdict: Verdict = { ...rest, status: 'held', message };
+  // Goodput can be back in time once the load continues.
+  if (time <= DEFAULT_RECOVERY) return { verdict };
+  return { verdict, warning: warning('late-recovery', '', `${message}. ${AS_CHECK}`) };
+}
