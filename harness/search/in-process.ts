@@ -7,7 +7,7 @@ import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
 import { ConfigError, readParams, topologyOf, type Scenario, nemesisOf, type Trial } from '../../sim/index.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { withWorld } from '../../sim/run/with-world.ts';
-import { Coordinator } from '../../sim/search/coordinator.ts';
+import { Coordinator, secondaryChecksOf } from '../../sim/search/coordinator.ts';
 import { withMismatches } from '../../sim/search/known/mismatch.ts';
 import { preferringNew } from '../../sim/search/known/prefer-new.ts';
 import { spacesOf } from '../../sim/search/repros/neighbourhood.ts';
@@ -120,7 +120,15 @@ function drive(plan: InProcessPlan, observer: RunObserver): SearchEnd {
   const repros = plan.from?.map(({ repro }) => repro);
   const spaces = spacesOf(scenario, { seed, params, profiles, strategy }, repros);
   const { nodes } = topologyOf(scenario, params);
-  const search = new Coordinator({ nodes, minimised: true, count: plan.schedules, bail: true, known: plan.known });
+  const secondary = secondaryChecksOf(spaces.spaceAt(0));
+  const search = new Coordinator({
+    nodes,
+    secondary,
+    minimised: true,
+    count: plan.schedules,
+    bail: true,
+    known: plan.known,
+  });
   const watch = new DivergenceWatch((warning) => observer.warn(warning), FIXED);
   // Fake timers replace `performance.now` and `process.hrtime`, but not this clock.
   const deadline = process.uptime() + time / 1_000;

@@ -220,6 +220,7 @@ export const finding = v.looseObject({
   ),
   repro: v.optional(v.unknown()),
   identities,
+  measuresRecovery: v.optional(v.literal(true)),
   recovery: v.optional(
     v.variant('status', [
       v.object({ status: v.literal('recovered'), timeUs: count }),
