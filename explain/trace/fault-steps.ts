@@ -1,4 +1,5 @@
 /** The steps for the faults that come closest to the other steps, and for the end of the faults. */
+import { instant } from '../base/quantity.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
@@ -78,5 +79,9 @@ export function healSteps({ result, reader }: StepContext): Draft[] {
   const at = last === undefined ? result.healedAt : last.until;
   if (at === undefined || at === 0 || !result.faults.some(matters)) return [];
   if (result.faults.some((fault) => fault.at === at && fault.until === undefined)) return [];
-  return [{ at, kind: 'heal', text: `${last?.id ?? 'The last fault'} ends`, row: reader?.firstAt(at) ?? 0 }];
+  const backoff = at === result.healedAt ? result.backoff : undefined;
+  const wait = backoff
+    ? `, but the stream ${backoff.from} → ${backoff.to} waits until ${instant(backoff.until)} for ${backoff.isDelayed ? 'a delayed segment' : 'its next retransmission'}`
+    : '';
+  return [{ at, kind: 'heal', text: `${last?.id ?? 'The last fault'} ends${wait}`, row: reader?.firstAt(at) ?? 0 }];
 }

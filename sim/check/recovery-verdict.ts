@@ -8,6 +8,7 @@ import { isExcessLoad, notableParts, outageLevel } from './class-recovery.ts';
 import { withOperations } from './client-scope.ts';
 import type { FaultlessRun, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
+import { resumedAt } from './core/predicates.ts';
 import { percentText } from './core/ratio.ts';
 import { foldRequests } from './core/request-fold.ts';
 import type { Verdict } from './core/verdict.ts';
@@ -143,6 +144,17 @@ function worstOf(all: readonly Evaluated[]): Verdict {
   return { ...verdict, message, ...(verdict.witness && { witness: { ...verdict.witness, sentence: message } }) };
 }
 
+/** Returns the time from which recovery counts. A recovery that is in time without the backoff of streams keeps its time. */
+function countedFrom(
+  view: RunView,
+  recovery: Recovery,
+  { start, notBefore, within }: Record<'start' | 'notBefore' | 'within', Micros>,
+): Micros {
+  const from = Math.max(start, notBefore);
+  const isInTime = recovery.status === 'recovered' && start + recovery.time <= from + within;
+  return isInTime ? from : Math.max(from, resumedAt(view, start));
+}
+
 /** Recovery time counts from `notBefore` if that is later than the end of the faults. */
 function evaluate(view: RunView, target: Target, sink: Goodput, whole: Goodput, notBefore: Micros = 0): Verdict {
   const { firstFaultAt, end } = view;
@@ -169,7 +181,7 @@ function evaluate(view: RunView, target: Target, sink: Goodput, whole: Goodput, 
   // The last request of a rare class can be long before the end of the load.
   const overall = whole.finish(view);
   const loadEnd = overall.status === 'not measured' ? observedUntil : overall.observedUntil;
-  const from = Math.max(start, notBefore);
+  const from = countedFrom(view, recovery, { start, notBefore, within });
   const time = from === start ? recovery.time : Math.max(0, start + recovery.time - from);
   const goal = `${percentText(share)} of its baseline of ${baselineGoodput.toFixed(1)}/s`;
   const subject = isWhole(sink.of) ? 'goodput' : `goodput of ${className(sink.of)}`;

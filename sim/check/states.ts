@@ -12,7 +12,7 @@ import { durationText, instantText, parseDuration, type Duration, type Micros } 
 import type { PredicateResult, Check, CheckRun, RunView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
-import { endedEarly, isSatisfied, neverHealed, violation } from './core/predicates.ts';
+import { endedEarly, isSatisfied, neverHealed, resumedAt, violation } from './core/predicates.ts';
 import { watchInputs } from './core/constant-inputs.ts';
 import { plural } from '../base/text.ts';
 
@@ -161,10 +161,17 @@ export function eventually(
       watchInputs(view, name, predicate);
       let met: Micros | undefined;
       let last: PredicateResult = false;
+      let dueAt: Micros = -1;
+      let isOverdue = false;
       const evaluate = (): void => {
-        if (met !== undefined || view.expectsFaults?.() === true) return;
+        if (met !== undefined || isOverdue || view.expectsFaults?.() === true) return;
         const { now, healedAt } = view;
-        if (healedAt === undefined || now < healedAt || now > healedAt + within) return;
+        if (healedAt === undefined || now < healedAt) return;
+        if (now > Math.max(dueAt, healedAt + within)) {
+          dueAt = resumedAt(view, healedAt) + within;
+          isOverdue = now > dueAt;
+          if (isOverdue) return;
+        }
         last = predicate(view);
         if (isSatisfied(last, name)) met = view.now;
       };
@@ -175,15 +182,17 @@ export function eventually(
         finish(): Verdict {
           const check = { name, kind: 'eventually' } as const;
           if (view.healedAt === undefined) return neverHealed(check);
-          const deadline = view.healedAt + within;
+          const from = resumedAt(view, view.healedAt);
+          const deadline = from + within;
           evaluate();
-          if (met !== undefined)
+          if (met !== undefined && met <= deadline)
             return { check: name, kind: 'eventually', status: 'held', message: `at ${instantText(met)}` };
           if (view.end < deadline) return endedEarly(check, view.end, deadline);
           view.recordReads?.(name, predicate);
           const isPermanent = view.faults.some(({ fault }) => fault?.stays === true);
-          const start =
+          const fault =
             view.healedAt === 0 ? 'the start' : `the last fault ${isPermanent ? 'began or healed' : 'healed'}`;
+          const start = from > view.healedAt ? 'the streams resumed' : fault;
           const sentence = `“${name}” had not become true by ${instantText(deadline)}, ${durationText(within)} after ${start}`;
           return violation(check, sentence, deadline, last);
         },

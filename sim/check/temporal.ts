@@ -10,7 +10,7 @@ import { isSameData } from '../base/same-data.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { Check, CheckRun, PredicateResult, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
-import { endedEarly, isSatisfied, neverHealed, violation } from './core/predicates.ts';
+import { endedEarly, isSatisfied, neverHealed, resumedAt, violation } from './core/predicates.ts';
 import type { Verdict } from './core/verdict.ts';
 import { watchInputs } from './core/constant-inputs.ts';
 import { EVENTUALLY_OPTIONS, watchedBy, type EventuallyOptions, type StateCheckOptions } from './states.ts';
@@ -37,7 +37,8 @@ function addResult(
   if (!isSameData(lapse.results.at(-1)?.result, result)) lapse.results.push({ at: view.now, result });
   if (lapse.results.length <= MOST_RESULTS) return;
   const healedAt = view.expectsFaults?.() === true ? undefined : view.healedAt;
-  lapse.results = [{ at: lapse.from, result: resultAt(lapse, dueAt(lapse, healedAt ?? Infinity)) }];
+  const from = healedAt === undefined ? Infinity : resumedAt(view, healedAt);
+  lapse.results = [{ at: lapse.from, result: resultAt(lapse, dueAt(lapse, from)) }];
 }
 
 /** A violation is explained by the result at its own time, although the lapse can last longer. */
@@ -97,8 +98,9 @@ export function leadsTo(
         const { healedAt, end } = view;
         if (healedAt === undefined) return neverHealed(check);
         evaluate();
+        const from = resumedAt(view, healedAt);
         for (const lapse of open === undefined ? slow : [...slow, open]) {
-          const deadline = dueAt(lapse, healedAt);
+          const deadline = dueAt(lapse, from);
           if (lapse.until <= deadline) continue;
           if (deadline <= end) {
             view.recordReads?.(name, response);
@@ -106,7 +108,8 @@ export function leadsTo(
             return violation(check, summary, deadline, resultAt(lapse, deadline));
           }
           // Earlier responses prove nothing about a trigger that a fault may have blocked permanently.
-          if (longest === undefined || lapse.from < healedAt) return endedEarly(check, end, deadline);
+          if (longest === undefined || lapse.from < healedAt || dueAt(lapse, healedAt) <= end)
+            return endedEarly(check, end, deadline);
         }
         if (longest === undefined) return notEvaluated(check, 'the trigger was never true');
         const message = `the slowest response took ${durationText(longest)}`;
@@ -152,13 +155,16 @@ export function eventuallyAlways(
       };
       const finish = (): Verdict => {
         if (view.healedAt === undefined) return neverHealed(check);
-        const deadline = view.healedAt + within;
-        if (view.end < deadline) return endedEarly(check, view.end, deadline);
+        if (view.end < view.healedAt + within) return endedEarly(check, view.end, view.healedAt + within);
         evaluate();
+        const isInTime = last === undefined || last.until <= view.healedAt + within;
+        const from = isInTime ? view.healedAt : resumedAt(view, view.healedAt);
+        const deadline = from + within;
+        if (view.end < deadline) return endedEarly(check, view.end, deadline);
         if (last === undefined || last.until <= deadline)
           return { check: name, kind: 'eventually', status: 'held', message: `since ${instantText(last?.until ?? 0)}` };
         view.recordReads?.(name, predicate);
-        const at = dueAt(last, view.healedAt);
+        const at = dueAt(last, from);
         const summary = `“${name}” must hold from ${instantText(deadline)} on, but was false at ${instantText(at)}`;
         return violation(check, summary, at, resultAt(last, at));
       };

@@ -75,6 +75,7 @@ export function conclude(
     ...(run.board.steadyState?.warnings(verdicts) ?? []),
     ...findings.flatMap(diagnosticsOf),
   ];
+  const backoff = healed !== undefined && statusOf(verdicts) === 'violated' && world.network.backoffs.lastAt(healed);
   return {
     schemaVersion: RESULT_SCHEMA_VERSION,
     version: VERSION,
@@ -89,6 +90,7 @@ export function conclude(
     schedule: scheduleJson(planned),
     faults,
     ...(healed === undefined ? {} : { healedAt: healed }),
+    ...(backoff && { backoff }),
     ...answerOf(scenario, world, run),
     ...(ledger.length === 0 ? {} : { ledger }),
     ...(staleness.length > 0 && { staleness }),

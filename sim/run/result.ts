@@ -18,6 +18,7 @@ import type { TraceData } from '../trace/trace.ts';
 import type { ChosenOrder } from '../world/director.ts';
 import type { ClockTurn } from '../world/node-clock.ts';
 import type { PrintedLines } from '../world/output.ts';
+import type { StreamBackoff } from '../world/stream-backoffs.ts';
 import type { Traffic } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 import type { RunComponent } from './components.ts';
@@ -108,6 +109,8 @@ export interface RunResult extends Lesson, LegacyFlags {
   readonly schedule: readonly unknown[];
   readonly faults: readonly FaultOutcome[];
   readonly healedAt?: Micros;
+  /** @internal In a run with a violation, the stream that resumed last among those that waited at `healedAt`. */
+  readonly backoff?: StreamBackoff;
   /** The recovery time of each client group. Absent in a run without faults or clients. */
   readonly recovery?: readonly ClientRecovery[];
   /** Set if the scenario's faults were switched off. Its `expect` is then ignored: every check that applies must hold. */

@@ -27,6 +27,7 @@ import { LinkTable } from './link-table.ts';
 import type { CallOp } from './call.ts';
 import type { Node } from './node.ts';
 import { isPooled, retransmissionDelay, retransmitAlone } from './pooled-connections.ts';
+import { StreamBackoffs } from './stream-backoffs.ts';
 import { holdIfStalled } from './unsent-messages.ts';
 import type { VariedTiming } from './varied-timing.ts';
 import type { World } from './world.ts';
@@ -91,6 +92,8 @@ export class Network {
   private cutting = 0;
   /** The number of streams with segments to retransmit. */
   private stalled = 0;
+  /** @internal */
+  readonly backoffs: StreamBackoffs = new StreamBackoffs(this);
   /** The links that have an object. */
   readonly links: Link[] = [];
   /** Called for each message that a fault loses, duplicates or reorders, with the fault's id. */
@@ -367,6 +370,7 @@ export class Network {
       at = Math.max(at, link.lastDelivery);
       link.lastDelivery = at;
       link.lastIndex = envelope.index;
+      if (link.bent.length > 0) this.backoffs.sent(link, at);
     }
     const { queue } = this.world;
     const before = queue.currentCause;
@@ -401,6 +405,7 @@ export class Network {
     const wait = retransmissionDelay(link.attempts++);
     // After a reset, another stall may start before this is due, which makes this retransmission obsolete.
     const number = ++link.retransmissions;
+    this.backoffs.wait(link, link, this.world.now + wait);
     this.world.after(wait, { fire: () => number === link.retransmissions && this.retransmit(link) });
   }
 
@@ -408,6 +413,7 @@ export class Network {
     if (link.backlog.length === 0) return;
     this.refresh(link);
     if (this.world.now - link.stalledSince >= RESET_AFTER) {
+      this.backoffs.resume(link);
       giveUpStream(this.world, link);
       // No handler is running, so run the callers' deferred work here.
       this.world.drain();
@@ -423,6 +429,7 @@ export class Network {
         this.scheduleRetransmission(link);
         return;
       }
+      this.backoffs.resume(link);
       link.backlog.shift();
       link.attempts = 0;
       link.stalledSince = this.world.now;
@@ -434,6 +441,7 @@ export class Network {
   takeBacklog(link: Link): readonly Envelope[] {
     if (link.backlog.length === 0) return link.backlog;
     this.stalled--;
+    this.backoffs.cancel(link);
     return link.takeBacklog();
   }
 

@@ -41,20 +41,29 @@ export function retransmitAlone(world: World, link: Link, envelope: Envelope): v
   const since = world.now;
   const pending = (link.retransmitting ??= new Set());
   let attempts = 0;
-  const schedule = (): void => void world.after(retransmissionDelay(attempts++), { fire });
+  const isNeeded = (): boolean => pending.has(envelope) && isAwaited(envelope);
+  function schedule(): void {
+    const wait = retransmissionDelay(attempts++);
+    network.backoffs.wait(envelope, link, world.now + wait, isNeeded);
+    world.after(wait, { fire });
+  }
   function fire(): void {
+    if (!isNeeded()) network.backoffs.cancel(envelope);
     // A crash of the sender or a reset has dropped it already.
     if (!pending.has(envelope)) return;
     if (!isAwaited(envelope) || world.now - since >= RESET_AFTER) {
       pending.delete(envelope);
+      network.backoffs.resume(envelope);
       giveUpSegment(world, link, envelope);
       world.drain();
       return;
     }
     network.refresh(link);
     credit(link.holds);
-    if (link.holds.length === 0 && network.sendSegment(link, envelope, attempts)) pending.delete(envelope);
-    else schedule();
+    if (link.holds.length === 0 && network.sendSegment(link, envelope, attempts)) {
+      pending.delete(envelope);
+      network.backoffs.resume(envelope);
+    } else schedule();
   }
   pending.add(envelope);
   schedule();

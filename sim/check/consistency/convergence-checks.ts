@@ -6,6 +6,7 @@ import { clientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import { comparableJson } from '../../base/comparable.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
+import { resumedAt } from '../core/predicates.ts';
 import { nodesOfRoles } from '../core/roles.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
 import { namesOf, noneNamed } from '../core/operation-names.ts';
@@ -109,7 +110,8 @@ function finalOutcome({ states, elements }: ConvergesOptions, within: Micros, vi
   if (open > 0)
     return undecided('work-pending', `${open} operations were still open at the end, so the system was not quiescent`);
   const from = operations.reduce((latest, op) => Math.max(latest, op.completedAt), faults.settledAt);
-  const early = faults.endsEarly(within, from);
+  const resumed = result.status === 'violated' ? resumedAt(view, faults.settledAt) : 0;
+  const early = faults.endsEarly(within, Math.max(from, resumed));
   if (early !== undefined) return early;
   if (faults.hasPermanent && result.witness?.facts?.['kind'] === 'diverged') {
     const pair = differingPairs(running).find(

@@ -143,6 +143,10 @@ class WorldView implements RunView {
     });
   }
 
+  resumedAfter(time: Micros): Micros {
+    return this.world.network.backoffs.lastAt(time)?.until ?? time;
+  }
+
   usedLinks(): readonly (readonly [string, string])[] {
     const { network, nodes } = this.world;
     return Array.from(network.table.ends(), ([from, to]) => [(nodes[from] as Node).id, (nodes[to] as Node).id]);

@@ -52,6 +52,11 @@ export interface RunView {
   /** The active interval of each fault, sorted by start time. A permanent fault is active until the end of the run. */
   readonly faults: readonly { readonly at: Micros; readonly until: Micros; readonly fault?: Fault }[];
   /**
+   * Returns the time at which the streams that wait for a retransmission at `time` have all resumed, or `time` if none waits.
+   * @internal
+   */
+  resumedAfter?(time: Micros): Micros;
+  /**
    * Returns the sender and the receiver of each link on which a message has been sent.
    * @internal
    */

@@ -2,7 +2,7 @@
 import { requireSynchronous } from '../../base/synchronous.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import { undecided } from '../../base/undecided.ts';
-import type { Check, PredicateResult } from './check.ts';
+import type { Check, PredicateResult, RunView } from './check.ts';
 import type { Verdict } from './verdict.ts';
 
 type Named = Pick<Check, 'name' | 'kind'>;
@@ -22,6 +22,12 @@ export function violation({ name, kind }: Named, summary: string, at: Micros, re
   const witness = { ...evidence, sentence, at, operations: [] };
   return { check: name, kind, status: 'violated', message: sentence, witness };
 }
+
+/**
+ * Returns the time from which a deadline counts if the faults heal at `healedAt`: a stream's backoff is part of its fault.
+ * A check that holds without this time does not ask for it, so that it needs no longer run.
+ */
+export const resumedAt = (view: RunView, healedAt: Micros): Micros => view.resumedAfter?.(healedAt) ?? healedAt;
 
 export const neverHealed = ({ name, kind }: Named): Verdict => ({
   check: name,
