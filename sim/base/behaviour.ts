@@ -1,7 +1,7 @@
 /** A run can behave as an earlier release did, so that the repros of that release keep their verdicts. */
 
 /** The releases after which a behaviour has changed, in order. */
-export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, v0_5: 5, v0_6: 6, v0_7: 7, current: 8 } as const;
+export const Behaviour = { v0_2: 2, v0_3: 3, v0_4: 4, v0_5: 5, v0_6: 6, v0_7: 7, v0_8: 8, current: 9 } as const;
 export type Behaviour = (typeof Behaviour)[keyof typeof Behaviour];
 
 /** Each change of behaviour, with the last release that lacks it. The comments describe the behaviour with the change. */
@@ -239,6 +239,11 @@ const LAST_WITHOUT = {
   mountedHonoApps: Behaviour.v0_7,
   /** Sessions send an `Origin` header, as a browser does. */
   browserOrigin: Behaviour.v0_7,
+
+  /** Goodput that misses the default deadline is decided by a longer run. */
+  lateRecovery: Behaviour.v0_8,
+  /** Deadlines count from the end of a stream's backoff. */
+  streamBackoff: Behaviour.v0_8,
 } as const;
 
 export type Change = keyof typeof LAST_WITHOUT;
@@ -280,17 +285,20 @@ export type LegacyOptions = {
    */
   legacyDesigns?: boolean | undefined;
   /**
-   * With `7`, the run behaves as in Orrery 0.7.0, for its repros. For example, the callback of `setTimeout` in an actor does
-   * not run. Every `legacy` option implies it.
+   * With `7` or `8`, the run behaves as in Orrery 0.7.0 or 0.8.0, for its repros. With `8`, for example, a late recovery
+   * fails the default check. Every `legacy` option implies `7`, which implies `8`.
    * @defaultValue The behaviour of this release.
    */
-  behaviour?: 7 | undefined;
+  behaviour?: 7 | 8 | undefined;
 };
 
 export type LegacyFlags<Flag = true> = { [Name in Exclude<keyof LegacyOptions, 'behaviour'>]?: Flag } & {
-  /** Set to `7` if the run behaves as in Orrery 0.7.0. */
-  behaviour?: 7 | undefined;
+  /** Set to `7` or `8` if the run behaves as in Orrery 0.7.0 or 0.8.0. */
+  behaviour?: 7 | 8 | undefined;
 };
+
+/** The values of the option `behaviour`. */
+export const NUMBERED_BEHAVIOURS: readonly [7, 8] = [Behaviour.v0_7, Behaviour.v0_8];
 
 const FLAGS = [
   ['legacyPrograms', Behaviour.v0_2],

@@ -1,6 +1,6 @@
 /** Reads and replays repros. HTML reports only create them, so their simulator does not include this module. */
 import * as v from 'valibot';
-import { Behaviour, type LegacyFlags } from '../base/behaviour.ts';
+import { Behaviour, NUMBERED_BEHAVIOURS, type LegacyFlags } from '../base/behaviour.ts';
 import { recordOf } from '../base/record-schema.ts';
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -39,7 +39,7 @@ const schema = v.strictObject({
   legacyBehaviour: v.optional(v.literal(true)),
   legacyRoutes: v.optional(v.literal(true)),
   legacyDesigns: v.optional(v.literal(true)),
-  behaviour: v.optional(v.literal(Behaviour.v0_7)),
+  behaviour: v.optional(v.picklist(NUMBERED_BEHAVIOURS)),
   sequences: v.optional(sequencesSchema),
   experiment: v.optional(experimentSchema),
   schedule: v.array(v.unknown()),
@@ -97,7 +97,8 @@ const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'st
   streams ?? (schemaVersion === 1 ? 1 : 2);
 
 /** Returns the options that the engine version of a repro implies. */
-function legacyOf({ engine, uses, file }: Repro): LegacyFlags {
+function legacyOf({ engine, uses, file, behaviour }: Repro): LegacyFlags {
+  if (engine === '0.8.0') return { behaviour: behaviour ?? Behaviour.v0_8 };
   if (engine === '0.7.0') return { behaviour: Behaviour.v0_7 };
   if (!Object.keys(uses ?? {}).some((name) => /^(Node$|Go\b)/.test(name))) {
     if (file !== undefined && /^0\.[1-4]\./.test(engine)) return { legacyBehaviour: true };

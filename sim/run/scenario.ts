@@ -160,7 +160,7 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    */
   readonly nemesis?: {
     /**
-     * The names of the fault profiles that the design claims to tolerate.
+     * The names of the fault profiles that the design claims to tolerate. With `[]`, a search only varies the seed.
      * @defaultValue Every profile whose faults heal.
      */
     readonly profiles?: readonly string[];

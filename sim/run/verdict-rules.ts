@@ -2,6 +2,7 @@
  * The rules that turn the verdicts of a run's checks into those of its result, in order. A rule can add a verdict,
  * remove one, or make one undecided. No rule changes a status to `violated`, and only a longer run can change one to `held`.
  */
+import { hasChange } from '../base/behaviour.ts';
 import type { Micros } from '../base/time.ts';
 import {
   withoutIdleComponents,
@@ -89,8 +90,10 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     reason: 'A deadline that the scenario does not state must not fail it.',
     place: 'After the rules that remove a recovery verdict, so that a removed verdict does not trigger a longer run.',
     may: { remove: ['violated'], pass: ['violated'] },
-    apply: (verdicts, { recovery, params, board, runLonger }) =>
-      recovery.withoutDefaultDeadline(verdicts, params, board.view, runLonger),
+    apply: (verdicts, { world, recovery, params, board, runLonger }) =>
+      hasChange(world.behaviour, 'lateRecovery')
+        ? recovery.withoutDefaultDeadline(verdicts, params, board.view, runLonger)
+        : verdicts,
   },
   {
     name: 'assertions and default checks',

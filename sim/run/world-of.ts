@@ -1,5 +1,5 @@
 /** Creates the empty world of a run. */
-import { Behaviour, hasChange, legacyFlagsOf } from '../base/behaviour.ts';
+import { hasChange, legacyFlagsOf, NUMBERED_BEHAVIOURS } from '../base/behaviour.ts';
 import { ConfigError } from '../base/errors.ts';
 import { conditionsOf } from '../base/run-seed.ts';
 import type { Check } from '../check/core/check.ts';
@@ -28,8 +28,12 @@ export function varyTiming(world: World, { noise }: Options, declared: readonly 
 export function worldOf(options: Options, trace: Trace | undefined, { maxPending }: Limits): World {
   const { seed, noise, operations, traffic = trace !== undefined, streams = 2 } = options;
   if (streams !== 1 && streams !== 2) throw new ConfigError('streams', streams, '1 or 2');
-  if (options.behaviour !== undefined && options.behaviour !== Behaviour.v0_7)
-    throw new ConfigError('behaviour', options.behaviour, `${Behaviour.v0_7}, or no such option for this release`);
+  if (options.behaviour !== undefined && !NUMBERED_BEHAVIOURS.includes(options.behaviour))
+    throw new ConfigError(
+      'behaviour',
+      options.behaviour,
+      `${NUMBERED_BEHAVIOURS.join(', ')}, or no such option for this release`,
+    );
   const conditions = conditionsOf(seed);
   const world = new World({
     seed: seedFor(conditions.base, streams),

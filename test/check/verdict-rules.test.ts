@@ -5,6 +5,7 @@ import { s } from '../../sim/base/time.ts';
 import { DEFAULT_CHECKS } from '../../sim/check/core/default-checks.ts';
 import { SIMULATION_GAP } from '../../sim/check/core/gaps.ts';
 import { SET_UP_PROBLEMS } from '../../sim/check/core/set-up-problems.ts';
+import { Behaviour } from '../../sim/base/behaviour.ts';
 import { START_UP_FAILURE } from '../../sim/check/core/start-up.ts';
 import { steadyStateRules } from '../../sim/check/steady-state/steady-state.ts';
 import { RequiredRecovery } from '../../sim/run/required-recovery.ts';
@@ -39,6 +40,7 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
   const world = {
     guards,
     nodes: [{ id: 'api', actor: { spec } }],
+    behaviour: Behaviour.current,
     conditions: { extension: when('extended', { by: s(5) }) },
   };
   const view = { end: END, faults: [], firstFaultAt: when('early', s(1)) ?? s(5) };
