@@ -1,6 +1,7 @@
 /** Leader election: a replica becomes primary after a timeout (naive failover) or by a majority vote. */
 import { reject, type Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
+import { writeQuorum } from './in-sync-members.ts';
 import { advanceCommit, appendToAll, unknownProgress } from './log-shipping.ts';
 import { peerNamed, type ReplicaSettings, type Vote, type VoteRequest } from './replica-protocol.ts';
 import { awaitPrimary, becomeReplica, followTerm, holdsLease, onDisk, PROGRESS } from './replica-role.ts';
@@ -122,6 +123,15 @@ function castVote(
   ctx.send(peerNamed(settings, candidate), 'voted', vote);
 }
 
+/**
+ * Returns the number of votes that a candidate needs. The voters must overlap every write quorum, so that one of them
+ * has each acknowledged update. For `semi-sync` with five or more nodes, that takes more than a majority.
+ */
+function electionQuorum({ replication, nodes, majority }: ReplicaSettings): number {
+  if (replication === 'async') return majority;
+  return Math.max(majority, nodes.length - writeQuorum(replication, nodes.length) + 1);
+}
+
 /** Handles the response to a vote request. */
 export function onVoted(state: ReplicaState, vote: Vote, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (state.broken) return;
@@ -132,7 +142,7 @@ export function onVoted(state: ReplicaState, vote: Vote, settings: ReplicaSettin
   const wanted = state.trial ? state.term + 1 : state.term;
   if (state.role !== 'candidate' || vote.trial !== state.trial || vote.asked !== wanted || !vote.granted) return;
   if (!state.votes.includes(vote.from)) state.votes.push(vote.from);
-  if (state.votes.length < settings.majority) return;
+  if (state.votes.length < electionQuorum(settings)) return;
   if (state.trial) stand(state, settings, ctx);
   else becomePrimary(state, settings, ctx);
 }

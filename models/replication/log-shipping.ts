@@ -69,17 +69,13 @@ function appendTo(
 /** Handles an append or a heartbeat from a primary. */
 export function onAppend(state: ReplicaState, message: Append, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (state.broken) return;
-  const stale = isStale(state, message, settings, ctx);
-  // Without fencing, a replica also accepts appends from a former primary.
-  if (stale && (settings.failover !== 'quorum' || state.role === 'primary')) {
+  if (isStale(state, message, settings, ctx)) {
     answer(state, message, undefined, settings, ctx);
     return;
   }
-  if (!stale) {
-    if (message.term > state.term) followTerm(state, message.term, settings, ctx);
-    becomeReplica(state, message.primary, settings, ctx);
-    state.heardAt = ctx.clock.monotonic;
-  }
+  if (message.term > state.term) followTerm(state, message.term, settings, ctx);
+  becomeReplica(state, message.primary, settings, ctx);
+  state.heardAt = ctx.clock.monotonic;
   const lost = conflictingTail(state, message, settings);
   if (lost.length > 0) {
     ctx.spawn(sendTail(lost, message, settings, ctx));
@@ -110,7 +106,7 @@ function isStale(state: ReplicaState, message: Append, settings: ReplicaSettings
 function* confirm(message: Append, matched: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   yield* onDisk(settings, ctx);
   const state = ctx.state;
-  if (state.term === message.term || settings.failover === 'quorum') answer(state, message, matched, settings, ctx);
+  if (state.term === message.term) answer(state, message, matched, settings, ctx);
 }
 
 function answer(
@@ -150,8 +146,8 @@ export function onAppended(
   peer.round = Math.max(peer.round, message.round);
   peer.heardFrom = Math.max(peer.heardFrom, message.sentAt);
   if (message.matched === undefined) {
-    // `retreat` is below `matched` if the replica lost entries that it had confirmed (a lying disk, or no fencing).
-    // They are then resent.
+    // `retreat` is below `matched` if the replica lost entries that it had confirmed (a lying disk). They are then
+    // resent.
     peer.matched = Math.min(peer.matched, message.retreat);
     // Ignore duplicate and outdated rejections. An append sent in response would be rejected and duplicated again,
     // multiplying the traffic. The next heartbeat retries.

@@ -6,13 +6,12 @@
  *   acknowledge updates. When they reconnect, the later term wins and the other primary truncates what it had
  *   acknowledged. This is the split brain of asynchronous replication with automatic failover.
  * - `quorum`: a new primary needs a majority of votes, and nodes do not vote while they hear from a primary. A primary
- *   steps down if no majority responds within its lease, and serves reads based on the lease alone. Replicas do not
- *   check the term of an append, so this is safe only if clock drift is small and no message is delayed by more than
- *   the margin between lease and election timeout.
- * - `fenced`: like `quorum`, but every append carries its term as a fencing token and replicas reject older terms. An
- *   update is acknowledged once a majority has it on disk in the primary's term. A read waits until a majority has
- *   confirmed the primary after the read arrived (read index). This is safe whatever clocks and messages do; timing
- *   affects only liveness.
+ *   steps down if no majority responds within its lease. Every append carries its term as a fencing token and replicas
+ *   reject older terms, so a synchronous group loses no acknowledged update. With `semi-sync`, a new primary needs the
+ *   votes of all nodes but one. Reads rely on the lease alone, so they can be stale if clocks drift by more than the
+ *   margin between lease and election timeout.
+ * - `fenced`: like `quorum` with `sync`, but a read waits until a majority has confirmed the primary after the read
+ *   arrived (read index). This is safe whatever clocks and messages do; timing affects only liveness.
  * - `operator`: nodes never promote themselves; an external operator does, on a schedule or during an outage
  *   (failover-operator.ts). Terms act as fencing tokens, but a primary does not step down by itself and serves reads
  *   without confirmation, so a partitioned primary may return stale data. With `onReplicaLoss` the group keeps serving

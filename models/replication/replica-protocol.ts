@@ -145,15 +145,16 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
    */
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];
   /**
-   * How a new primary is chosen and the old one is excluded: by a timeout (`naive`), a majority vote with leases
-   * (`quorum`), a majority vote with fencing tokens (`fenced`), or a `failoverOperator` (`operator`).
+   * How a new primary is chosen and the old one is excluded: by a timeout (`naive`), a majority vote with reads under
+   * a lease (`quorum`), a majority vote with reads that a majority confirms (`fenced`), or a `failoverOperator` (`operator`).
    * @defaultValue `'fenced'`
    */
   readonly failover?: FailoverPolicy;
   /**
    * When an update is acknowledged: once it is on the primary's disk (`async`), also on one replica's disk
    * (`semi-sync`), or on a majority of disks (`sync`). With `naive` failover, `sync` waits for every replica that the
-   * primary believes to be alive. `fenced` failover requires `sync`.
+   * primary believes to be alive. With `quorum` failover, `semi-sync` needs the votes of all nodes but one. `fenced`
+   * failover requires `sync`.
    * @defaultValue `'sync'`
    */
   readonly replication?: ReplicationMode;
@@ -169,8 +170,8 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
   readonly heartbeat?: Duration;
   /**
    * The time without a response from a majority after which a primary steps down. It must be shorter than
-   * `electionTimeout` by more than the clock drift in that time. The safety of `quorum` failover depends on this, but
-   * that of `fenced` does not.
+   * `electionTimeout` by more than the clock drift in that time. Otherwise `quorum` failover can serve stale reads, but
+   * `fenced` cannot.
    * @defaultValue `'240ms'`
    */
   readonly lease?: Duration;

@@ -186,10 +186,8 @@ export const acrossTheSplit = (
 export const fencedNemesis = { profiles: HEALING_PROFILES };
 
 /**
- * Lease-based failover assumes that clocks run at the same rate, and that no message is delayed by more than the 60 ms
- * margin between lease and election timeout (primary-replica.ts). An isolated primary with a frozen clock keeps serving
- * reads under its lease, and a late append truncates writes that a later primary has acknowledged. Clock faults and
- * message delays are therefore excluded.
+ * Lease-based failover assumes that clocks run at the same rate: an isolated primary with a frozen clock keeps serving
+ * reads under its lease. Clock faults are therefore excluded.
  */
 export const leasedNemesis = {
   profiles: ['crashes', 'partitions', 'network', 'disks', 'zones', 'load', 'mixed'],

@@ -227,10 +227,7 @@ describe('primary-replica', () => {
     expect(states('naive', cut).end[0]?.role).toBe('primary');
   });
 
-  test.each([
-    ['quorum', ['old']],
-    ['fenced', ['new']],
-  ] as const)('%s: a replica that hears a new primary and then an older one holds %j', (failover, kept) => {
+  test.each(['naive', 'quorum', 'fenced', 'operator'] as const)('%s: a replica rejects an older term', (failover) => {
     const world = newWorld();
     const nodes = world.refs<ReplicaProtocol>('n', 3);
     const [n1, n2, n3] = nodes as [NodeRef<ReplicaProtocol>, NodeRef<ReplicaProtocol>, NodeRef<ReplicaProtocol>];
@@ -259,7 +256,7 @@ describe('primary-replica', () => {
     drive(world, ms(100));
     const { term, log } = world.named('n2').state as ReplicaState;
     expect(term).toBe(7);
-    expect(log.map(({ command }) => command?.f === 'write' && command.value)).toEqual(kept);
+    expect(log.map(({ command }) => command?.f === 'write' && command.value)).toEqual(['new']);
   });
 
   test('fenced failover does not depend on clocks, but a quorum primary with a frozen clock serves stale reads', () => {
