@@ -1,4 +1,5 @@
 /** Leader election: a replica becomes primary after a timeout (naive failover) or by a majority vote. */
+import { hasChange } from '../../sim/base/behaviour.ts';
 import { reject, type Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { writeQuorum } from './in-sync-members.ts';
@@ -127,8 +128,8 @@ function castVote(
  * Returns the number of votes that a candidate needs. The voters must overlap every write quorum, so that one of them
  * has each acknowledged update. For `semi-sync` with five or more nodes, that takes more than a majority.
  */
-function electionQuorum({ replication, nodes, majority }: ReplicaSettings): number {
-  if (replication === 'async') return majority;
+function electionQuorum({ replication, nodes, majority }: ReplicaSettings, ctx: ReplicaContext): number {
+  if (replication === 'async' || !hasChange(ctx.behaviour, 'safeMajority')) return majority;
   return Math.max(majority, nodes.length - writeQuorum(replication, nodes.length) + 1);
 }
 
@@ -142,7 +143,7 @@ export function onVoted(state: ReplicaState, vote: Vote, settings: ReplicaSettin
   const wanted = state.trial ? state.term + 1 : state.term;
   if (state.role !== 'candidate' || vote.trial !== state.trial || vote.asked !== wanted || !vote.granted) return;
   if (!state.votes.includes(vote.from)) state.votes.push(vote.from);
-  if (state.votes.length < electionQuorum(settings)) return;
+  if (state.votes.length < electionQuorum(settings, ctx)) return;
   if (state.trial) stand(state, settings, ctx);
   else becomePrimary(state, settings, ctx);
 }

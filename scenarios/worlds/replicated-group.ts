@@ -187,7 +187,7 @@ export const fencedNemesis = { profiles: HEALING_PROFILES };
 
 /**
  * Lease-based failover assumes that clocks run at the same rate: an isolated primary with a frozen clock keeps serving
- * reads under its lease. Clock faults are therefore excluded.
+ * reads under its lease. Clock faults are therefore excluded. These scenarios make no claim about delayed messages.
  */
 export const leasedNemesis = {
   profiles: ['crashes', 'partitions', 'network', 'disks', 'zones', 'load', 'mixed'],

@@ -244,6 +244,8 @@ const LAST_WITHOUT = {
   lateRecovery: Behaviour.v0_8,
   /** Deadlines count from the end of a stream's backoff. */
   streamBackoff: Behaviour.v0_8,
+  /** With `quorum` failover, replicas reject older terms, and the voters overlap every write quorum. */
+  safeMajority: Behaviour.v0_8,
 } as const;
 
 export type Change = keyof typeof LAST_WITHOUT;

@@ -51,6 +51,10 @@ describe.each(TYPES)('%s', (type) => {
       expect(violated(store, faults)).toEqual([]);
     });
 
+    test('except in a repro of 0.8.0', () => {
+      expect(run(scenarioFor(store), { seed: 'fixed', faults, behaviour: 8 }).status).toBe('violated');
+    });
+
     test('on a replica that has restarted', () => {
       expect(violated(store, [...faults, crash({ node: 'db.3', at: '5800ms', for: '50ms' })])).toEqual([]);
     });
