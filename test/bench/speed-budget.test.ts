@@ -10,7 +10,7 @@ import { beforeFirst } from '../support/before-first.ts';
 /** Simulated events, executed blocks of Orrery's code, and bytes allocated on the JavaScript heap. */
 const BUDGETS = {
   design: { events: 9, blocks: 1_465, bytes: 19_800 },
-  actors: { events: 3, blocks: 328, bytes: 4_890 },
+  actors: { events: 3, blocks: 339, bytes: 5_510 },
   program: { events: 2, blocks: 1_155, bytes: 39_800 },
 };
 

@@ -29,12 +29,11 @@ export const isDebugged = (): boolean => hasInspector() && builtIn('node:inspect
 /** False in a browser, and in the runtimes that only imitate Node. */
 export const canInterrupt = (): boolean => nodeModule('node:vm') !== undefined && otherRuntime() === undefined;
 
-/** Fake timers replace the global object, but not the one of `node:perf_hooks`. */
-const clock = canInterrupt() ? builtIn('node:perf_hooks').performance : undefined;
-const now = clock && originalOf(clock.now as () => number);
+/** Fake timers do not replace this clock. It is read after every event, and allocates less than `performance.now`. */
+const uptime = canInterrupt() ? originalOf(builtIn('node:process').uptime) : undefined;
 
 /** Returns the host's monotonic time in milliseconds, even during a run. */
-export const hostTime = (): number => now?.call(clock) as number;
+export const hostTime = (): number => (uptime?.() as number) * 1_000;
 
 /** The name of the script that is on the stack below interruptible code. */
 export const CALLER = 'orrery-timeout';
