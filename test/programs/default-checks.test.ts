@@ -319,10 +319,10 @@ test.each([
 });
 
 test.each([
-  ['', 'held'],
-  ["recovery: '5s'", 'violated'],
-  ['checks: () => []', 'violated'],
-])("TCP's backoff in a scenario with {%s} is %s @slow", async (fields, status) => {
+  ['', 'held', false],
+  ["recovery: '5s'", 'violated', false],
+  ['checks: () => []', 'held', true],
+])("TCP's backoff in a scenario with {%s} is %s @slow", async (fields, status, warns) => {
   const folder = project({
     'app.cjs': loop('await sleep(500)'),
     'scenario.ts': `import { defineScenario, holds } from 'orrery';
@@ -331,5 +331,6 @@ test.each([
       export default defineScenario({ name: 'a', question: 'Does it resume?', duration: '40s', build, expect: holds(), ${fields} });`,
   });
   const faults = [{ kind: 'crash', node: 'cache', at: '5s', for: '8s' }];
-  expect((await runFile(join(folder, 'scenario.ts'), { seed: '1', faults })).status).toBe(status);
+  const result = await runFile(join(folder, 'scenario.ts'), { seed: '1', faults });
+  expect([result.status, result.diagnostics.some(({ code }) => code === 'late-recovery')]).toEqual([status, warns]);
 });
