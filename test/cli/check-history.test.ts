@@ -217,7 +217,7 @@ describe('formats', () => {
   });
 
   test('- reads standard input', async () => {
-    const { stdin } = process;
+    const stdin = Object.getOwnPropertyDescriptor(process, 'stdin');
     Object.defineProperty(process, 'stdin', {
       value: Readable.from([Buffer.from(STALE.join('\n').slice(0, 60)), Buffer.from(STALE.join('\n').slice(60))]),
       configurable: true,
@@ -228,7 +228,7 @@ describe('formats', () => {
         out: expect.stringContaining('✗ stdin'),
       });
     } finally {
-      Object.defineProperty(process, 'stdin', { value: stdin, configurable: true });
+      Object.defineProperty(process, 'stdin', stdin);
     }
   });
 });
