@@ -1,8 +1,10 @@
 /**
  * Decides about a run that has missed the default recovery deadline. The scenario has not asked for that deadline, so the
- * run is repeated for longer, with its load. Only goodput that stays low there is a violation, and the rest is a warning.
+ * run is repeated for longer, with its load. Goodput that stays low there is a violation, and a late recovery is a warning.
+ * If the longer run shows neither, the check is undecided.
  */
 import { durationText, ms, s, type Micros } from '../base/time.ts';
+import { undecided } from '../base/undecided.ts';
 import { warning, type Warning } from '../base/warning.ts';
 import type { RunView } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
@@ -16,12 +18,14 @@ const SHORTEST_OUTAGE: Micros = s(15);
 const LEAST_ADDED: Micros = s(30);
 /** The second adds this multiple of that time. Goodput must be back before its last part, so that flapping is no recovery. */
 const MULTIPLE = 5;
-/** A system that is still down after so many events gets no second run. */
+/** A system that is still down after this number of events gets no second run. */
 const MOST_EVENTS = 500_000;
 /** A fault that never heals may cost capacity, so it fails the run only if goodput stays below this share of its baseline. */
 const DOWN = { name: 'goodput is not down', share: 0.1 } as const;
 
 const AS_CHECK = `To make this a failure, add recovery: '${durationText(DEFAULT_RECOVERY)}' to the scenario; recovery: false hides it`;
+const UNOBSERVED =
+  'A longer run did not show whether it recovers. If the load has a fixed length, let it last until the run ends, or set the option `recovery`';
 const OPTION =
   "This default check has extended the run. The scenario's option `recovery` sets a deadline, and `recovery: false` turns the check off";
 
@@ -33,7 +37,7 @@ interface Observation {
   readonly events: number;
 }
 
-/** The verdict is absent if the runs show neither a recovery nor a lasting outage. */
+/** The verdict is absent if a permanent fault only reduces the goodput. */
 interface Decision {
   readonly verdict?: Verdict;
   readonly warning?: Warning;
@@ -47,12 +51,12 @@ export function decideLateRecovery(missed: Verdict, view: RunView, runLonger: Ru
   if (outage?.status === 'violated') return { verdict: asOutage(missed, outage) };
   const time = recovery?.status === 'violated' ? undefined : (timeOf(missed) ?? timeOf(recovery));
   if (time !== undefined) return asRecovered(missed, time);
-  const cause = isPermanent && outage?.status === 'held' ? 'permanent-fault' : 'not-observed';
-  const reason =
-    cause === 'permanent-fault'
-      ? 'Some requests still succeed, and a fault never heals'
-      : 'A longer run did not show whether it recovers, for example because the load ends';
-  return { warning: warning('late-recovery', '', `${missed.message}. ${reason}. ${AS_CHECK}`, cause) };
+  if (isPermanent && outage?.status === 'held') {
+    const text = `${missed.message}. Some requests still succeed, and a fault never heals. ${AS_CHECK}`;
+    return { warning: warning('late-recovery', '', text, 'permanent-fault') };
+  }
+  const { witness: _, measured: __, ...rest } = missed;
+  return { verdict: { ...rest, ...undecided('inconclusive', `${missed.message}. ${UNOBSERVED}`) } };
 }
 
 function observeLonger({ end, healedAt = end }: RunView, isPermanent: boolean, runLonger: RunLonger): Observation {

@@ -89,7 +89,7 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     name: 'late recovery',
     reason: 'A deadline that the scenario does not state must not fail it.',
     place: 'After the rules that remove a recovery verdict, so that a removed verdict does not trigger a longer run.',
-    may: { remove: ['violated'], pass: ['violated'] },
+    may: { remove: ['violated'], withhold: ['violated'], pass: ['violated'] },
     apply: (verdicts, { world, recovery, params, board, runLonger }) =>
       hasChange(world.behaviour, 'lateRecovery')
         ? recovery.withoutDefaultDeadline(verdicts, params, board.view, runLonger)

@@ -14,7 +14,7 @@ import { scenarioOf } from '../run/ticking.ts';
 
 const END = s(30);
 const CONDITIONS =
-  'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped cut default recovers'.split(
+  'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped cut default recovers degraded'.split(
     ' ',
   );
 
@@ -43,7 +43,8 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
     behaviour: Behaviour.current,
     conditions: { extension: when('extended', { by: s(5) }) },
   };
-  const view = { end: END, faults: [], firstFaultAt: when('early', s(1)) ?? s(5) };
+  const faults = when('degraded', [{ fault: { stays: true } }]) ?? [];
+  const view = { end: END, faults, firstFaultAt: when('early', s(1)) ?? s(5) };
   const declared = own.map((check, i) => ({ name: `check ${i}`, ...check }));
   const recovery = new RequiredRecovery(
     when('default', scenarioOf({})) ?? { recovery: s(5) },
@@ -62,7 +63,8 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
     recovery,
     requests: { count: 1, ok: when('idle', 0) ?? 1, lastOpen: when('unloaded', 0) ?? END },
     events: 1,
-    runLonger: (_, [check]) =>
+    runLonger: (_, [check, isServing]) =>
+      (isServing && { verdicts: [verdictOf(check, 'violated'), verdictOf(isServing, 'held')] }) ??
       when('recovers', { verdicts: [{ ...verdictOf(check, 'held'), measured: { value: s(9) } }] }),
     isBaseline: conditions.includes('baseline'),
     firstFaultAt: view.firstFaultAt,

@@ -77,7 +77,7 @@ describe('without a deadline', () => {
   });
 
   test('a load of fixed length must show a long outage', () => {
-    expect(outcomeOf(service(never, { loadUntil: s(12) }))).toEqual([undefined, 'not-observed']);
+    expect(outcomeOf(service(never, { loadUntil: s(12) }))).toEqual(['undecided', undefined]);
     expect(outcomeOf(service(never, { loadUntil: s(25) }))).toEqual(['violated', undefined]);
   });
 
