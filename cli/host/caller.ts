@@ -1,4 +1,4 @@
-/** Tells whether this process searches for `assertHolds`. Its threads inherit the variable. */
+/** Returns whether this process searches for `assertHolds`. Its threads inherit the variable. */
 import type { Caller } from '../../harness/host/option-names.ts';
 
 /** The file in which `assertHolds` asks for the outline, because it shows the terminal's report to its user. */

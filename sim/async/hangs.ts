@@ -152,7 +152,7 @@ export class Hangs implements DefaultChecks {
   }
 
   /**
-   * An operation may wait for ever under a permanent fault, and for another one that the shrinker has removed. A closed queue
+   * An operation may wait forever under a permanent fault, and for another one that the shrinker has removed. A closed queue
    * means that the run has ended early, or is an extended run itself.
    */
   private isDecidable({ healedAt, faults }: RunView): boolean {

@@ -48,7 +48,7 @@ export interface Invocation {
    */
   afterLoad?: boolean;
   /**
-   * Marks an operation of an async node that may wait for ever, such as a long poll or a subscription. It is never reported
+   * Marks an operation of an async node that may wait forever, such as a long poll or a subscription. It is never reported
    * as hanging.
    * @defaultValue `false`
    */

@@ -1,6 +1,6 @@
 /**
  * Lets a module save one of the host's functions before a run, as in `const { now } = Date`, and still get the simulated one
- * during the run. Each function is replaced for good by a forwarder, which calls the original until an engine redirects it.
+ * during the run. Each function is permanently replaced by a forwarder, which calls the original until an engine redirects it.
  *
  * This file imports nothing, because the Jest preset runs it before every test file, whether or not that loads an engine.
  */

@@ -25,7 +25,7 @@ export function violation({ name, kind }: Named, summary: string, at: Micros, re
 
 /**
  * Returns the time from which a deadline counts if the faults heal at `healedAt`: a stream's backoff is part of its fault.
- * A check that holds without this time does not ask for it, so that it needs no longer run.
+ * A check that holds without this time does not ask for it, so that the run need not be extended.
  */
 export const resumedAt = (view: RunView, healedAt: Micros): Micros => view.resumedAfter?.(healedAt) ?? healedAt;
 

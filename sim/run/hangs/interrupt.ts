@@ -138,7 +138,7 @@ interface Property {
 
 /**
  * While an async hook is running, Node postpones the enabling and disabling of others. An interrupted hook would count as running
- * for ever, and break `AsyncLocalStorage`. Only the inspector can reach that counter.
+ * forever, and break `AsyncLocalStorage`. Only the inspector can reach that counter.
  */
 function leaveAsyncHooks(): void {
   if (!hasInspector()) return;
