@@ -11,6 +11,8 @@ export interface LoadedScenario {
   readonly scenario: Scenario;
   /** The absolute path of the user's file. It is absent for a bundled scenario. */
   readonly file?: string;
+  /** For a scenario object of a test, which has no file: the folder whose project has its code. */
+  readonly folder?: string;
   /** The path as the user typed it. */
   readonly given?: string;
   /** The names of the file's scenarios, if it has several. Commands then refer to one as `file#name`. */

@@ -7,11 +7,16 @@ import { projectSources } from './project-sources.ts';
 
 export function explainRun(
   result: RunResult,
-  { scenario, file }: Pick<LoadedScenario, 'scenario' | 'file'>,
+  one: Pick<LoadedScenario, 'scenario' | 'file' | 'folder'>,
   options: ExplainOptions = {},
 ): Explanation {
-  const isCompose = result.experiment !== undefined && isComposeFile(file ?? '');
-  const reading = file === undefined ? {} : { readSource: projectSources(file) };
+  const isCompose = result.experiment !== undefined && isComposeFile(one.file ?? '');
+  const readSource = projectSources(one);
   // Under a debugger, further runs would hit its breakpoints with other faults.
-  return explain(result, scenario, { isCompose, mayRerun: !isDebugged(), ...reading, ...options });
+  return explain(result, one.scenario, {
+    isCompose,
+    mayRerun: !isDebugged(),
+    ...(readSource && { readSource }),
+    ...options,
+  });
 }

@@ -4,6 +4,7 @@ import { dirname, isAbsolute, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { SourceReader } from '../../explain/reruns/handler-lines.ts';
 import { findUp } from '../host/find-up.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
 
 /** A larger file is probably generated. */
 const MAX_FILE_BYTES = 200_000;
@@ -15,18 +16,18 @@ function isInside(folder: string, path: string): boolean {
 }
 
 /** The project is the scenario's repository, or else its package, or else the current folder if that contains it. */
-function projectOf(scenarioFile: string): string {
-  const folder = dirname(realpathSync(scenarioFile));
+function projectOf(folder: string): string {
   const outer = isInside(process.cwd(), folder) ? process.cwd() : folder;
   return findUp(folder, ['.git']) ?? findUp(folder, ['package.json']) ?? outer;
 }
 
-export const projectSources =
-  (scenarioFile: string): SourceReader =>
-  (location) => {
+/** Returns undefined for a bundled scenario. */
+export function projectSources({ file, folder }: Pick<LoadedScenario, 'file' | 'folder'>): SourceReader | undefined {
+  if (file === undefined && folder === undefined) return undefined;
+  return (location) => {
     try {
       const path = realpathSync(location.startsWith('file:') ? fileURLToPath(location) : location);
-      const project = projectOf(scenarioFile);
+      const project = projectOf(file === undefined ? realpathSync(folder as string) : dirname(realpathSync(file)));
       const parts = relative(project, path).split(sep);
       if (!isInside(project, path) || parts.includes('node_modules') || !CODE.test(path)) return undefined;
       if (statSync(path).size > MAX_FILE_BYTES) return undefined;
@@ -36,3 +37,4 @@ export const projectSources =
       return undefined;
     }
   };
+}

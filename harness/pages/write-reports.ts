@@ -229,8 +229,8 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     const expected = `recorded, because ${result.scenario} uses Node-only APIs and cannot run in a browser`;
     throw new ConfigError('--pages', kind, expected);
   }
-  const sources =
-    one.file === undefined || isDebugged() ? undefined : sourcesOf(recorded, one.scenario, projectSources(one.file));
+  const readSource = isDebugged() ? undefined : projectSources(one);
+  const sources = readSource && sourcesOf(recorded, one.scenario, readSource);
   const page = REPORTS[kind](recorded, {
     assets: pageAssets(),
     replayCommand,

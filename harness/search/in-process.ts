@@ -54,7 +54,11 @@ export function planInProcess(given: Scenario, args: InProcessArguments): InProc
   const policy = { strict: false, accepted: acceptedWarnings({ scenario: given }) };
   const callbacks = policy.accepted.filter(acceptsCallback).map(({ subject }) => subject);
   const scenario = acceptingCallbacks(given, callbacks);
-  const loaded = { one: { scenario }, params: readParams(scenario.params, args.params), limit: Infinity };
+  const loaded = {
+    one: { scenario, folder: process.cwd() },
+    params: readParams(scenario.params, args.params),
+    limit: Infinity,
+  };
   if (hasPrograms(topologyOf(scenario, loaded.params)))
     throw new ConfigError(
       'assertHolds: scenario',

@@ -105,7 +105,7 @@ test('only the code of the project is read', () => {
   const outside = project({ 'library.ts': 'export {};' });
   const folder = project({ ...SOURCE_PROJECT, '.env': 'KEY=1', 'big.js': ' '.repeat(300_000) });
   symlinkSync(join(outside, 'library.ts'), join(folder, 'linked.ts'));
-  const read = projectSources(join(folder, 'copy.ts'));
+  const read = projectSources({ file: join(folder, 'copy.ts') });
   expect(read(pathToFileURL(join(folder, 'leader/node.ts')).href)).toEqual({
     name: 'leader/node.ts',
     text: SOURCE_PROJECT['leader/node.ts'],

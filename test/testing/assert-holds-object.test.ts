@@ -57,6 +57,19 @@ test('fails with steps, a report, and a call that replays the failure until it i
   expect(assertHolds(keeping(1), { ...quick, from })).toBeUndefined();
 });
 
+test('shows the code of the deciding step in its message and its report', () => {
+  const actor = {
+    role: 'store',
+    init: () => ({ value: 1 }),
+    start: (_state, ctx) => ctx.setTimer('expire', '10ms'),
+    timers: { expire: (state) => void (state.value = 0) },
+  };
+  const message = messageOf({ ...keeping(1), build: ({ world }) => ({ node: world.node('n1', { actor }) }) });
+  expect(message).toMatch(/> \d+ \| .*state\.value = 0/);
+  const report = readFileSync(/report +(\S+\.html)/.exec(message)[1], 'utf8');
+  expect(report.includes('id="source-files"')).toBe(true);
+});
+
 test('finds what the command finds @slow', () => {
   const scenario = bundledScenarios.find(({ name }) => name === 'double-charge');
   const [own, other] = ['own', 'other'].map((name) => join(folder, name));
