@@ -1,4 +1,5 @@
 /** fast-check removes the operations that only shift the random values of a fault, and keeps the others. */
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -75,6 +76,19 @@ test('a workload keeps the operations that its failure needs, even at time 0', (
   const property = fc.property(workloads(), (operations) => operations.length < 7);
   expect(fc.check(property).counterexample[0]).toHaveLength(7);
 });
+
+test("the guide's reporter puts the steps before the counterexample", () =>
+  inOwnTurn(() => {
+    const guide = readFileSync(new URL('../../docs/guides/write-property-based-tests.md', import.meta.url), 'utf8');
+    const reporter = new Function('fc', `${/^const reporter = [^]*?^};/m.exec(guide)[0]} return reporter;`)(fc);
+    const operations = firstFailing();
+    const property = fc.property(fc.constant(FAULTS), (faults) => {
+      expectRun(run(storeWith(operations), { faults })).toHold();
+    });
+    expect(() => fc.assert(property, { reporter })).toThrow(/violates “linearizable register”[^]*Counterexample/);
+    const passing = fc.property(fc.constant(0), () => true);
+    expect(() => fc.assert(passing, { reporter })).not.toThrow();
+  }));
 
 test('a failure has a replay command only if the matcher knows the file of its scenario', () =>
   inOwnTurn(() => {
