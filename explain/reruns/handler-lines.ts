@@ -44,7 +44,7 @@ function placeAmong(frame: Frame, frames: readonly Frame[]): string {
   return `${tail(own, length)}:${frame.line}`;
 }
 
-/** Returns the last of the steps that wrote what the check read, or else the last one. */
+/** Returns the point of no return, or else the last of the steps that wrote what the check read, or else the last one. */
 function decidingStep(steps: readonly Step[], result: RunResult): Step | undefined {
   const { trace } = result;
   const check = headline(result).verdict?.check;
@@ -54,7 +54,7 @@ function decidingStep(steps: readonly Step[], result: RunResult): Step | undefin
   const wroteRead = ({ row, node }: Step): boolean =>
     trace?.changes?.[row]?.some(({ path }) => reads.some((read) => read.node === node && overlap(read.path, path))) ===
     true;
-  return steps.findLast(wroteRead) ?? steps.at(-1);
+  return steps.find(({ isDecisive }) => isDecisive) ?? steps.findLast(wroteRead) ?? steps.at(-1);
 }
 
 function excerptOf({ text }: SourceFile, line: number): Step['excerpt'] {

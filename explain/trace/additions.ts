@@ -11,7 +11,7 @@ import { pastEnds } from '../facts/past-ends.ts';
 import type { StepContext } from './context.ts';
 import { matters } from './fault-steps.ts';
 import type { Analysis } from './interest.ts';
-import { canShow, type Choice } from './selection.ts';
+import { alone, canShow, type Choice } from './selection.ts';
 import { writes } from './writers.ts';
 
 const MOST_RESTARTS = 2;
@@ -89,14 +89,8 @@ function newSinceFault(
  */
 function lastWriters({ events, subjects, relevance: { focus, writers } }: Analysis, isStuck: boolean): number[] {
   const reads = isStuck ? [] : focus.reads.filter(({ value, path }) => value !== undefined && path.length > 1);
-  const elements = [
-    ...new Map(
-      reads
-        .toReversed()
-        .slice(0, 2)
-        .map((read) => [read.node, read]),
-    ).values(),
-  ].flatMap(({ node, path }) => {
+  const lastTwo = reads.slice(-2).toReversed();
+  const elements = [...new Map(lastTwo.map((read) => [read.node, read])).values()].flatMap(({ node, path }) => {
     const event = writers.ofElement(node, path);
     const { after } = events.changesOf(event).findLast((change) => writes(change, path)) ?? {};
     const isCopy = (change: StateChange): boolean => isObject(after) && isSameData(change.after, after);
@@ -140,5 +134,5 @@ export function withAdditions(
   ])
     if (!own.includes(event) && eligible[event] === 1 && events.isCustom(event) && canShow(analysis, event))
       added.add(event);
-  return [...selected, ...[...added].map((event) => ({ event, repeats: [] }))].toSorted((a, b) => a.event - b.event);
+  return [...selected, ...[...added].map(alone)].toSorted((a, b) => a.event - b.event);
 }

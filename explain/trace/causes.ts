@@ -17,13 +17,13 @@ const lastRoleChange: Rule = ({ events }, event) => {
 };
 
 /**
- * A number that the check read conflicts with its last writer if it falls. If the violation raises it, as a commit index,
- * it conflicts with the first event that raised it that far.
+ * A value that the check read conflicts with its last writer if it is replaced, or falls. If the violation raises it, as a
+ * commit index, it conflicts with the first event that raised it that far.
  */
 const conflictingChange: Rule = ({ events, relevance }, event) => {
   const read = events
     .changesOf(event)
-    .filter((change) => typeof change.before === 'number' && relevance.isRead(event, change));
+    .filter((change) => change.before !== undefined && relevance.isRead(event, change));
   return read.slice(0, 2).map(({ path, before, after }) => {
     const exceeds = (value: unknown): boolean => typeof value === 'number' && value > (before as number);
     if (!exceeds(after)) return relevance.writers.last(events.node(event), path, event);

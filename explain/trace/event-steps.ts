@@ -18,9 +18,9 @@ import { notableChanges, troubleOf, type Analysis } from './interest.ts';
 import { Losses } from './losses.ts';
 import { quorumOf } from './quorum.ts';
 import { Relevance, TIE, type Focus } from './relevance.ts';
-import { canShow, Selection, type Choice } from './selection.ts';
+import { alone, canShow, Selection, type Choice } from './selection.ts';
 import { followRequest, laterLosses } from './request-path.ts';
-import { awaitedMessage, healthyPeers, heldItems, lastProgress, readsOfLaggard, repeatedExchanges } from './stuck.ts';
+import { awaitedMessage, healthyPeers, lastProgress, readsOfLaggard, repeatedExchanges } from './stuck.ts';
 import { Subjects } from './subjects.ts';
 import { programNodes } from './symptom-steps.ts';
 import { witnessOperations } from '../facts/witness-operations.ts';
@@ -43,7 +43,7 @@ export interface EventSteps {
   readonly steps: readonly Draft[];
   readonly sites: readonly Site[];
   /** The event that stands for a violation which has none of its own. */
-  readonly lastEvent: Pick<Draft, 'at' | 'row' | 'node'> | undefined;
+  readonly lastEvent: Pick<Draft, 'at' | 'row' | 'lastRow' | 'node'> | undefined;
   /** The values that the check read: `m1.holds = true`. */
   readonly values: readonly string[];
   /** By the id of an operation: the nodes that responded to it, if not all did. */
@@ -99,20 +99,21 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     ...text.of(choice),
     node: events.node(choice.event),
     row: choice.event,
+    ...events.endOf(choice.event),
   }));
   const tied = choices.filter(({ event }) => (relevance.of[event] as number) >= TIE.shared);
+  const closest = tied.length > 0 ? tied : choices;
   const siteOf = ({ event }: Choice): Site => ({
     at: events.at(event),
     nodes: [events.node(event), events.peer(event)],
   });
+  const last = showsOnsets ? lastEventOf(analysis, choices, context.until) : lastEventOf(analysis, closest, Infinity);
+  // A missed deadline is about a node that the check read, wherever the last event was.
+  const watched = context.verdict?.kind === 'eventually' ? focus.reads.at(-1)?.node : undefined;
   return {
     steps,
-    lastEvent: lastEventOf(
-      analysis,
-      tied.length > 0 && !showsOnsets ? tied : choices,
-      showsOnsets ? context.until : Infinity,
-    ),
-    sites: (tied.length > 0 ? tied : choices).map(siteOf),
+    lastEvent: last && watched !== undefined ? { ...last, node: watched } : last,
+    sites: closest.map(siteOf),
     values: valuesRead(analysis, readsAtViolation(context, events)),
     handlers: new Map(
       choices
@@ -153,23 +154,31 @@ function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets,
       .slice(-1),
     ...(isStuck || effect === undefined ? [] : [effect]),
     ...(decisive.some((event) => events.kind(event) === 'fault-begin') ? [] : decisive.filter(isShown).slice(0, 1)),
-  ].map((event) => ({ event, repeats: [] }));
+  ].map(alone);
   const loops = isStuck ? repeatedExchanges(analysis, faultAt, result.healedAt ?? faultAt, isShown) : [];
-  const awaited = isStuck
-    ? [...lastProgress(analysis), ...(loops.length > 0 ? [] : awaitedMessage(analysis)), ...heldItems(analysis)]
-    : [];
+  const awaited = isStuck ? [...lastProgress(analysis), ...(loops.length > 0 ? [] : awaitedMessage(analysis))] : [];
   return [...loops, ...awaited, ...single].filter(({ event }) => isShown(event));
 }
 
-const readsOf = ({ verdict }: StepContext, { trace }: Events): readonly StateRead[] =>
-  trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [];
+const wordsOf = (sentence = ''): string[] => sentence.split(/[\s,:;']+/);
+
+const isBrokenAtOnce = (verdict: StepContext['verdict']): boolean =>
+  verdict?.kind === 'always' && verdict.witness?.isFinalState !== true;
+
+/** Returns what the check read. If its message names the id of an entry in a table, it has only passed over the others. */
+function readsOf({ verdict }: StepContext, { trace }: Events): readonly StateRead[] {
+  const reads = trace.checkReads?.find(({ check }) => check === verdict?.check)?.reads ?? [];
+  const ids: readonly unknown[] = wordsOf(verdict?.witness?.sentence).filter((word) => /\d/.test(word));
+  const isId = (key: unknown): boolean => ids.includes(key);
+  const tables = new Set(reads.flatMap(({ path }) => (path.slice(1).some(isId) ? path[0] : [])));
+  return reads.filter(({ path }) => !tables.has(path[0]) || path.some(isId));
+}
 
 /** An invariant is read in the violating event, and a later event of the same instant can change that state again. */
 function readsAtViolation(context: StepContext, events: Events): readonly StateRead[] {
   const { verdict, until } = context;
   const reads = readsOf(context, events);
-  if (verdict?.kind === 'always' && verdict.witness?.isFinalState !== true)
-    return reads.filter(({ node }) => !events.isOfDesign(events.phaseRows(node)[0] ?? 0));
+  if (isBrokenAtOnce(verdict)) return reads.filter(({ node }) => !events.isOfDesign(events.phaseRows(node)[0] ?? 0));
   return reads.flatMap((read) => rewound(events, read, until));
 }
 
@@ -208,13 +217,15 @@ function focusOf(
   const subjects = new Subjects(events, { ...clues, operations: result.operations, violation, last: searched });
   // Only a value or an open operation can be followed past the time of the violation.
   const settled = Math.min(latest, Math.max(until, ...cited.map(({ completedAt }) => completedAt)));
+  const last = showsOnsets || subjects.hasValues ? searched : countAtMost(trace.at, settled);
   const focus: Focus = {
     row: isCollective ? 0 : row,
-    last: showsOnsets || subjects.hasValues ? searched : countAtMost(trace.at, settled),
+    // Later events of the same instant cannot have broken an invariant.
+    last: isBrokenAtOnce(verdict) && row > 0 && reads.length > 0 ? (events.rowsOf(row).at(-1) as number) : last,
     cited,
     operations,
     reads: verdict?.kind === 'eventually' ? readsOfLaggard(reads, result.faults) : reads,
-    named: new Set([...(verdict?.witness?.nodes ?? []), ...clues.sentence.split(/[\s,:;']+/)]),
+    named: new Set([...(verdict?.witness?.nodes ?? []), ...wordsOf(clues.sentence)]),
   };
   return { subjects, focus };
 }
@@ -226,18 +237,13 @@ function lastEventOf(
   until: Micros,
 ): EventSteps['lastEvent'] {
   const withValues = choices.filter(
-    ({ event }) =>
-      (((subjects.inRow[event] as number) |
-        (subjects.inChanges[event] as number) |
-        subjects.inValue(events.sentencesOf(event))) &
-        ~subjects.keys) !==
-      0,
+    ({ event }) => subjects.valuesAt(event) !== 0 || subjects.rankOf(events.sentencesOf(event)) === 2,
   );
   const rows = (withValues.length > 0 ? withValues : choices)
     .flatMap(({ event, repeats }) => (until < Infinity ? [event, ...repeats] : [event]))
     .sort((a, b) => a - b);
   const row = rows.findLast((one) => events.at(one) <= until) ?? rows[0];
-  return row === undefined ? undefined : { at: events.at(row), row, node: events.node(row) };
+  return row === undefined ? undefined : { at: events.at(row), row, ...events.endOf(row), node: events.node(row) };
 }
 
 function quorumsOf(events: Events, steps: readonly Draft[]): ReadonlyMap<number, string> {

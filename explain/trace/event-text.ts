@@ -156,9 +156,7 @@ export class EventText {
       !events.isContinued(event) &&
       events.changesOf(event).length === 0 &&
       frequencies.usuallyChangesState(event);
-    const unchanged = events.isPartlyHidden(event)
-      ? 'no change is visible without a toJSON()'
-      : 'its state does not change';
+    const unchanged = events.isPartlyHidden(event) ? 'no public field changes' : 'its state does not change';
     return [isIgnored ? unchanged : undefined, ...this.writes(event), ...this.messages(event, isOnlyEffect)].filter(
       (effect) => effect !== undefined,
     );
@@ -363,7 +361,7 @@ export class EventText {
         : `${op === 'write' ? 'writes' : 'appends'} ${valueText(this.analysis, row, value, PAYLOAD_WIDTH)} to ${file}`;
     });
     const more = rows.length > MOST_WRITES ? ` (the last of ${grouped(rows.length)} writes)` : '';
-    return texts.map((text, i) => (i === texts.length - 1 ? text + more + risk : text));
+    return texts.map((text, i) => text + (i === texts.length - 1 ? more : '') + risk);
   }
 
   /** A write to a browser's storage needs no fsync, and its key names that storage. */

@@ -223,12 +223,13 @@ export class Events {
     return 0;
   }
 
-  /** Returns what a step says about an event apart from its values: its messages, their losses, and rival leaders. */
+  /** Returns what a step says about an event apart from its values: its messages, lost messages and writes, and rival leaders. */
   outline(event: number): string {
     let outline = this.kind(event) === 'drop' ? (this.trace.detail[event] ?? '') : '';
     for (let row = event; row > 0; row = this.next[row] as number) {
       if (this.kind(row) === 'send')
         outline += ` ${this.label(row)}${this.kind(this.fate[row] as number) === 'drop' ? ' lost' : ''}`;
+      else if (this.kind(row) === 'write') outline += this.kind(this.nextSyncOrCrash(row)) === 'crash' ? ' lost' : '';
       else if (this.isRoleChange(row)) outline += ` ${this.rivalsOf(row).length}`;
     }
     return outline + formOf(this.sentencesOf(event).join());
@@ -380,6 +381,12 @@ export class Events {
     const rows: number[] = [];
     for (let row = event; row > 0; row = this.next[row] as number) rows.push(row);
     return rows;
+  }
+
+  /** Returns the last row whose changes belong to the event, if that is not its first. */
+  endOf(event: number): { readonly lastRow?: number } {
+    const lastRow = this.trace.loadings?.[event] ?? this.rowsOf(event).findLast((row) => this.trace.changes?.[row]);
+    return lastRow === undefined || lastRow === event ? {} : { lastRow };
   }
 
   changesOf(event: number): readonly StateChange[] {

@@ -1,9 +1,8 @@
 /** The steps for the faults that come closest to the other steps, and for the end of the faults. */
-import { instant } from '../base/quantity.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
-import { counted, length } from '../base/quantity.ts';
+import { counted, instant, length } from '../base/quantity.ts';
 import { faultLine } from '../facts/data-loss.ts';
 import { faultEnd } from '../facts/fault-window.ts';
 import type { TraceReader } from '../facts/trace-reader.ts';

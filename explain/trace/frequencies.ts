@@ -3,6 +3,7 @@
  * if the same trigger reaches the same kind of node. An event's features are the fields that it changes, with the
  * direction of each change, and the messages that it sends.
  */
+import { valueAt } from '../../sim/base/collections.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import { formOf, type Events } from './events.ts';
 
@@ -95,8 +96,7 @@ export class Frequencies {
 
   /** Returns a number from 0 for a routine event to 1 for one that is unique. */
   surprise(event: number): number {
-    const type = this.typeAt(event);
-    return Math.max(this.rarity(type), this.rarestFeature(event)?.deviation ?? 0);
+    return Math.max(this.rarity(this.typeAt(event)), this.rarestFeature(event)?.deviation ?? 0);
   }
 
   /** Returns the same for one of the event's changes. */
@@ -113,14 +113,12 @@ export class Frequencies {
 
   /** Returns true if such events were common before the incident too. */
   isUsual(event: number): boolean {
-    const type = this.typeAt(event);
-    return this.wasCommon(this.distinctFeature(event) ?? type);
+    return this.wasCommon(this.distinctFeature(event) ?? this.typeAt(event));
   }
 
   /** Returns the number of events that have the pattern of this one. */
   patternCount(event: number): number {
-    const type = this.typeAt(event);
-    return (this.distinctFeature(event) ?? type).count;
+    return (this.distinctFeature(event) ?? this.typeAt(event)).count;
   }
 
   /** Returns true if `other` changes the same fields in the same way as these changes of `event` do. */
@@ -200,9 +198,7 @@ export class Frequencies {
   }
 
   private word(text: string): number {
-    let id = this.words.get(text);
-    if (id === undefined) this.words.set(text, (id = this.words.size + 8));
-    return id;
+    return valueAt(this.words, text, () => this.words.size + 8);
   }
 
   /** Returns the number of the row's label. Errors differ by their codes, and notes not by their numbers. */
@@ -227,12 +223,8 @@ export class Frequencies {
     const group = this.groups[trace.node[event - 1] as number] ?? 0;
     const label = isResumed && trigger === event ? 0 : this.labelOf(trigger);
     const key = (label * RADIX + group) * 32 + (isResumed ? 0 : (trace.kind[event - 1] as number));
-    let type = this.typeIds.get(key);
-    if (type === undefined)
-      this.typeIds.set(
-        key,
-        (type = this.types.push({ count: 0, earlier: 0, delays: 0, events: [], features: new Map() }) - 1),
-      );
+    const type = valueAt(this.typeIds, key, () => this.types.length);
+    this.types[type] ??= { count: 0, earlier: 0, delays: 0, events: [], features: new Map() };
     this.typeOf[event] = type;
     this.typeAt(event).events.push(event);
     this.firstFeature[event] = this.features.length;
@@ -262,9 +254,7 @@ export class Frequencies {
 
   private add(event: number, id: number): void {
     const { features } = this.typeAt(event);
-    let feature = features.get(id);
-    if (feature === undefined)
-      features.set(id, (feature = { id, event: 0, count: 0, earlier: 0, deviation: undefined }));
+    const feature = valueAt(features, id, () => ({ id, event: 0, count: 0, earlier: 0, deviation: undefined }));
     if (feature.event === event) return;
     feature.event = event;
     this.features.push(feature);

@@ -32,11 +32,8 @@ function rate({ events, frequencies, subjects, relevance }: Analysis, event: num
   if (relevance.isRead(event, change)) return RATING.read + surprise;
   if (events.isOnClient(event) || !events.matters(event, change)) return RATING.other;
   const bits = subjects.inChanges[event] === 0 ? 0 : subjects.inChange(change);
-  return (
-    ((relevance.hasValues && subjects.hasValues ? bits & ~subjects.keys : bits) === 0
-      ? RATING.other
-      : RATING.evidence) + surprise
-  );
+  const evidence = relevance.hasValues && subjects.hasValues ? bits & ~subjects.keys : bits;
+  return (evidence === 0 ? RATING.other : RATING.evidence) + surprise;
 }
 
 /** Returns the changes that are worth showing, the most relevant first. */

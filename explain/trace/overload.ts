@@ -129,26 +129,21 @@ export function risingCalls(result: RunResult, since: Micros): Symptom[] {
         return [];
       const first = calls.findIndex((count, i) => Math.min(count, levels[i] as number) >= before * RISE);
       const top = levels.indexOf(peak);
+      const onset = first < 0 ? top : first;
       // A short burst around the end of the faults is the system catching up.
       const isBrief = levels.filter((level) => level >= before * RISE).length < 4 * width;
       if (isBrief && result.healedAt && first * every > (since + result.healedAt) / 2) return [];
       // A backlog that drains only makes up for the calls that were missing before it.
       const end = levels.findLastIndex((level) => level >= before * RISE) + 2 * width;
       const excessFrom = (from: number): number => sum(calls.slice(from, end).map((count) => count - before));
-      if (excessFrom(start) < excessFrom(first < 0 ? top : first) / 2) return [];
+      if (excessFrom(start) < excessFrom(onset) / 2) return [];
       const usual = before / mean(requests, begin, start);
       const highest = peak / mean(requests, top, top + width);
       const ratio = Number.isFinite(highest) && highest >= Math.max(1.3, usual * RISE);
       const each = ratio ? `: from ${usual.toFixed(1)} to ${highest.toFixed(1)} for each client request` : '';
       const text = `Calls from ${link} rise from ${rate(before)} to ${rate(peak)}${each}`;
-      return [
-        {
-          at: Math.max(since, (first < 0 ? top : first) * every),
-          node: (links[0] as LinkTraffic).to,
-          text,
-          rise: peak / before,
-        },
-      ];
+      const at = Math.max(since, onset * every);
+      return [{ at, node: (links[0] as LinkTraffic).to, text, rise: peak / before }];
     },
   );
   return onePerComponent(

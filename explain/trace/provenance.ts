@@ -32,7 +32,7 @@ export function provenanceOf(analysis: Analysis, ends: readonly number[]): Prove
   const found: Provenance = { decisions: new Set(), carriers: new Set() };
   for (const end of ends.filter((row) => row > 0)) {
     const event = events.eventOf[end] as number;
-    const values = ((subjects.inRow[event] as number) | (subjects.inChanges[event] as number)) & ~subjects.keys;
+    const values = subjects.valuesAt(event);
     const start = events.rowsOf(event).find((row) => row >= end && events.previous(row) > 0) ?? end;
     for (let value = 1; value <= values; value <<= 1)
       for (let row = values & value ? start : 0, hops = 0; row > 0 && hops < MOST_HOPS; hops++)
@@ -77,15 +77,10 @@ function hop({ events, subjects, relevance }: Analysis, row: number, value: numb
     if (quorum?.isDivided) found.decisions.add(event);
     return events.sending(carrier);
   }
-  const stores = (change: StateChange): boolean =>
-    change.after !== undefined &&
-    (subjects.inChange({
-      ...change,
-      path: change.before === undefined ? change.path : change.path.slice(-1),
-      before: undefined,
-    }) &
-      value) !==
-      0;
+  const stores = (change: StateChange): boolean => {
+    const path = change.before === undefined ? change.path : change.path.slice(-1);
+    return change.after !== undefined && (subjects.inChange({ ...change, path, before: undefined }) & value) !== 0;
+  };
   const writer = relevance.writers.lastWhere(events.node(row), events.eventOf[row] as number, stores);
   const creator = flow.findLast((event) => events.rowsOf(event).some((one) => events.kind(one) === 'send' && has(one)));
   if (writer > 0 && (creator === undefined || writer < creator)) {

@@ -96,12 +96,7 @@ export function quorumAt(events: Events, event: number): Quorum | undefined {
   const used = new Set(isDivided ? usedParts(events, event, own.flat()) : []);
   const winners = replies.filter((_, i) => own[i]?.some((part) => used.has(part)));
   const isAgreed = winners.every((row) => events.payload(row) === events.payload(winners[0] as number));
-  return {
-    replies,
-    silent: [...asked].toSorted(),
-    isDivided,
-    winner: isAgreed ? winners[0] : undefined,
-  };
+  return { replies, silent: [...asked].toSorted(), isDivided, winner: isAgreed ? winners[0] : undefined };
 }
 
 /** Returns the last quorum that an operation gathered. `completion` is the operation's row. */

@@ -5,7 +5,7 @@ import type { Loss } from '../facts/data-loss.ts';
 import type { StepContext } from './context.ts';
 import { formOf } from './events.ts';
 import { troubleOf, type Analysis } from './interest.ts';
-import { canShow, type Choice } from './selection.ts';
+import { alone, canShow, type Choice } from './selection.ts';
 
 function eventsFor({ events }: Analysis, { id }: Operation): number[] {
   const invoked = events.reader.operation(id, 'invoke');
@@ -113,7 +113,7 @@ export function followRequest(context: StepContext, analysis: Analysis): { requi
     };
   }
   return {
-    required: found.filter((event) => canShow(analysis, event)).map((event) => ({ event, repeats: [] })),
+    required: found.filter((event) => canShow(analysis, event)).map(alone),
     bystanders: events.all.filter(
       (event) => isBystander(event) && troubleOf(events, event) === 0 && !found.includes(event),
     ),

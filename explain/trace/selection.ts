@@ -21,6 +21,8 @@ export interface Choice {
   readonly remark?: string;
 }
 
+export const alone = (event: number): Choice => ({ event, repeats: [] });
+
 export interface Scope {
   /** Flags by row: the events that may be shown. */
   readonly eligible: Uint8Array;
@@ -101,7 +103,7 @@ export class Selection {
       for (const event of [decision, ...reasonsOf(this.analysis, decision).slice(0, MOST_REASONS)]) {
         this.analysis.relevance.raise(event, TIE.handling);
         if (!this.open.has(event)) continue;
-        this.add({ event, repeats: [] });
+        this.add(alone(event));
         for (const reply of quorumAt(this.analysis.events, event)?.replies ?? []) this.open.delete(reply);
       }
   }

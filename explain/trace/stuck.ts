@@ -1,22 +1,15 @@
 /** Explains a liveness violation by what the watched nodes keep repeating, or by what they are still waiting for. */
-import { appendTo, valueAt } from '../../sim/base/collections.ts';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import { isSameData } from '../../sim/base/same-data.ts';
-import { truncate } from '../../sim/base/text.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
-import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
 import type { StateRead } from '../../sim/trace/trace.ts';
-import { pathText } from './change-text.ts';
 import type { Events } from './events.ts';
 import type { Analysis } from './interest.ts';
-import type { Choice } from './selection.ts';
-import { overlaps } from './writers.ts';
+import { alone, type Choice } from './selection.ts';
 
 const MOST_EXCHANGES = 3;
 const LEAST_REPEATS = 3;
-const MOST_AWAITED = 2;
-const ITEM_WIDTH = 48;
 
 /**
  * A check of all nodes stops at the first one that fails it. If it read one field of each, and only the last value differs,
@@ -86,11 +79,7 @@ export function repeatedExchanges(
   const middle = (since + events.at(relevance.focus.last)) / 2;
   const loops = [...groups.values()]
     .filter((group) => group.length >= LEAST_REPEATS && events.at(group.at(-1) as number) > middle)
-    .map((group) => ({
-      event: group.at(-1) as number,
-      repeats: group.slice(0, -1),
-      remark: 'this exchange repeats',
-    }));
+    .map((group) => ({ event: group.at(-1) as number, repeats: group.slice(0, -1), remark: 'this exchange repeats' }));
   const isIdle = (event: number): boolean => events.changesOf(event).length === 0;
   // An exchange that began with the fault weighs 2, and one that changes no state 1. Two watched ends count four times as
   // much as one. A usual exchange that changes state is ordinary work, and gets rank 0.
@@ -102,7 +91,7 @@ export function repeatedExchanges(
   // A node that ignores a message does so because of the state in which its last change left it.
   const reasons = shown
     .filter(({ event }) => events.kind(event) === 'deliver' && isIdle(event))
-    .map(({ event }) => ({ event: relevance.writers.last(events.node(event), [], event), repeats: [] }));
+    .map(({ event }) => alone(relevance.writers.last(events.node(event), [], event)));
   return [...shown, ...reasons.filter(({ event }) => event > 0)];
 }
 
@@ -112,11 +101,7 @@ export function lastProgress({ relevance: { focus, writers } }: Analysis): Choic
     [node, ...path.slice(1)].some((word) => focus.named.has(String(word))),
   );
   return (named.length > 0 ? named : focus.reads)
-    .map(({ node, path }) => ({
-      event: writers.last(node, path),
-      repeats: [],
-      remark: 'the last progress that the check sees',
-    }))
+    .map(({ node, path }) => ({ ...alone(writers.last(node, path)), remark: 'the last progress that the check sees' }))
     .filter(({ event }) => event > 0)
     .toSorted((a, b) => a.event - b.event)
     .slice(-1);
@@ -135,53 +120,4 @@ export function awaitedMessage(analysis: Analysis): Choice[] {
   return [...lost.values()]
     .slice(-1)
     .map((event) => ({ event, repeats: [], remark: 'no further such message arrives by the deadline' }));
-}
-
-interface Container {
-  readonly path: StatePath;
-  /** Whether it is a list or a set. A table names its items by their keys. */
-  readonly hasItems: boolean;
-  removed: number;
-  /** The event that added each item, the oldest first. */
-  readonly held: Map<string, number>;
-}
-
-/** Returns true if a change replaces the container, or changes an item in place so that its recorded name is invalid. */
-const replaces = ({ isItem, path }: StateChange, container: Container): boolean =>
-  overlaps(path, container.path) &&
-  (isItem
-    ? path.length !== container.path.length && container.hasItems
-    : container.hasItems || path.length <= container.path.length);
-
-function containersOf({ events, relevance }: Analysis): Container[] {
-  const byNode = new Map<string, Map<string, Container>>();
-  for (const event of events.between(0, relevance.focus.last + 1))
-    for (const change of events.isOnClient(event) ? [] : events.changesOf(event)) {
-      const own = valueAt(byNode, events.node(event), () => new Map<string, Container>());
-      for (const container of own.values()) if (replaces(change, container)) container.held.clear();
-      const hasItems = change.isItem === true;
-      const path = hasItems ? change.path : change.path.slice(0, -1);
-      const isReplacement = change.before !== undefined && change.after !== undefined;
-      if (path.length === 0 || (isReplacement && !hasItems) || !events.matters(event, change)) continue;
-      const container = valueAt(own, pathText(path), () => ({ path, hasItems, removed: 0, held: new Map() }));
-      const nameOf = (value: unknown): string => (hasItems ? canonicalJson(value) : String(change.path.at(-1)));
-      if (change.before !== undefined && container.held.delete(nameOf(change.before)) && events.kind(event) !== 'boot')
-        container.removed++;
-      if (change.after !== undefined) container.held.set(nameOf(change.after), event);
-    }
-  return [...byNode.values()].flatMap((own) => [...own.values()]);
-}
-
-/** Returns the events that added the oldest items, such as locks or waiting requests, to containers that normally drain. */
-export function heldItems(analysis: Analysis): Choice[] {
-  return containersOf(analysis)
-    .filter(({ removed, held }) => held.size > 0 && held.size <= removed)
-    .map(({ path, held: [oldest] }) => ({
-      event: oldest?.[1] ?? 0,
-      repeats: [],
-      remark: `${pathText(path)} still has ${truncate(oldest?.[0] ?? '', ITEM_WIDTH)} at the deadline`,
-    }))
-    .filter(({ event }) => !analysis.events.isOfDesign(event))
-    .toSorted((a, b) => a.event - b.event)
-    .slice(0, MOST_AWAITED);
 }

@@ -97,16 +97,8 @@ function namesOf(
     (inputs.has(token) || (/[\d/+]/.test(token) && !keys.has(token) && !clients.has(token)));
   const own = cited.flatMap((operation) => valuesOfInput(events, operation)).filter((name) => !nodes.has(name));
   const texts = [...own, ...tokens.filter(isValue)];
-  const values =
-    texts.length > 0
-      ? texts
-      : numbersIn(
-          sentence,
-          events.reader
-            .causes(violation, MOST_CAUSES)
-            .map((row) => events.payload(row))
-            .join(),
-        );
+  const payloads = events.reader.causes(violation, MOST_CAUSES).map((row) => events.payload(row));
+  const values = texts.length > 0 ? texts : numbersIn(sentence, payloads.join());
   // A key can be qualified by its node, as in `s1.k18`.
   const unqualified = (key: string): string =>
     nodes.has(key.split('.')[0] as string) ? key.slice(key.indexOf('.') + 1) : key;
@@ -167,6 +159,11 @@ export class Subjects {
   rankOf(data: unknown, field?: string): number {
     const bits = this.inValue(data, field);
     return (bits & ~this.keys) === 0 ? Math.sign(bits) : 2;
+  }
+
+  /** Returns the bits of the values that an event's message or its changes have. */
+  valuesAt(event: number): number {
+    return ((this.inRow[event] as number) | (this.inChanges[event] as number)) & ~this.keys;
   }
 
   inChange({ path, before, after, isItem }: StateChange): number {

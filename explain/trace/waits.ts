@@ -3,7 +3,7 @@ import { appendTo } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { formOf } from './events.ts';
 import type { Analysis } from './interest.ts';
-import type { Choice } from './selection.ts';
+import { alone, type Choice } from './selection.ts';
 
 /** A sentence is a symptom if its rate rises by this factor, and it occurs at least this often. */
 const SURGE = 10;
@@ -13,15 +13,11 @@ export function longestDelay({ events, frequencies, relevance }: Analysis): Choi
   const origins = relevance.focus.cited.map(({ id }) => events.reader.operation(id, 'invoke'));
   const delayOf = (event: number): Micros => events.at(event) - events.at(events.sending(event));
   return events.all
-    .filter(
-      (event) =>
-        events.kind(event) === 'deliver' &&
-        frequencies.isLate(event) &&
-        origins.includes(events.origin[event] as number),
-    )
+    .filter((event) => events.kind(event) === 'deliver' && frequencies.isLate(event))
+    .filter((event) => origins.includes(events.origin[event] as number))
     .toSorted((a, b) => delayOf(b) - delayOf(a))
     .slice(0, 1)
-    .map((event) => ({ event, repeats: [] }));
+    .map(alone);
 }
 
 /** Returns the most frequent of the sentences that models seldom said before the fault, such as a wait for a lock. */

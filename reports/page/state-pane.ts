@@ -54,7 +54,8 @@ export class StatePane {
       this.#scrub.disabled = stage.trace.at.length === 0;
     }
     const since = countBelow(stage.trace.at, store.view.from);
-    const asked = `${stage.version}:${store.row}:${since}`;
+    const { row, lastRow, isEvent } = this.#selection();
+    const asked = `${stage.version}:${row}:${lastRow}:${isEvent}:${since}`;
     if (this.#busy || asked === this.#asked) return;
     this.#asked = asked;
     if (store.row === 0) {
@@ -62,11 +63,17 @@ export class StatePane {
       return this.#showStatus('no recorded event is selected');
     }
     this.#busy = true;
-    const { row } = store;
     const nodes = stage.page.lanes.map(({ node }) => node);
     try {
-      const answer = await this.#engine.ask<'states'>({ name: 'states', which: stage.which, row, since, nodes });
-      this.#draw(row, answer);
+      const answer = await this.#engine.ask<'states'>({
+        name: 'states',
+        which: stage.which,
+        row,
+        lastRow,
+        since,
+        nodes,
+      });
+      this.#draw(lastRow, isEvent ? row : undefined, answer);
     } catch (error) {
       this.#showStatus((error as Error).message);
     }
@@ -74,18 +81,37 @@ export class StatePane {
     void this.#update();
   }
 
+  /**
+   * Returns the rows of the selected event. A step can include several. A violation that is later than its row, such as a
+   * missed deadline, is no event, and has the state at its own time.
+   */
+  #selection(): { readonly row: number; readonly lastRow: number; readonly isEvent: boolean } {
+    const { stage, store } = this.#panes;
+    const { row } = store;
+    const step = stage.page.steps[(this.#panes.selectedStep() ?? 0) - 1];
+    const isLater = step?.kind === 'violation' && step.row > 0 && step.at > (stage.trace.at[row - 1] ?? Infinity);
+    const later = isLater ? stage.lastRowAt(step.at) : 0;
+    if (later > row) return { row: later, lastRow: later, isEvent: false };
+    const lastRow = stage.page.steps.find((one) => one.row === row && one.lastRow !== undefined)?.lastRow;
+    return { row, lastRow: lastRow ?? row, isEvent: true };
+  }
+
   #showStatus(text: string): void {
     const statusLine = element('state-said', HTMLElement);
     if (statusLine !== undefined) statusLine.textContent = text;
   }
 
-  #draw(row: number, { states, changes, changedBy }: EngineResponse<'states'>): void {
+  /** `row` is the last row that the states include, and `event` the first row of the selected event, if any. */
+  #draw(row: number, event: number | undefined, { states, changes, changedBy }: EngineResponse<'states'>): void {
     const { stage, list } = this.#panes;
     const at = stage.trace.at[row - 1] ?? 0;
-    const where = stage.page.nodes[stage.trace.node[row - 1] as number] ?? '';
+    const where = stage.page.nodes[stage.trace.node[(event ?? 0) - 1] as number] ?? '';
     this.#showStatus(`after row ${row}, at ${instant(at)}`);
-    const changed = element('state-changes', HTMLElement);
-    changed?.replaceChildren(...this.#sending(row), ...this.#changes(where, changes, changedBy, row));
+    const summary =
+      event === undefined
+        ? [makeElement('p', 'quiet', 'This is the state at the time of the violation.')]
+        : [...this.#sending(event), ...this.#changes(where, changes, changedBy, event)];
+    element('state-changes', HTMLElement)?.replaceChildren(...summary);
     const cards = states.map((state) => this.#card(state, row, state.node === where));
     element('state-nodes', HTMLElement)?.replaceChildren(...cards);
     element('state-frame', HTMLElement)?.scrollTo(0, 0);

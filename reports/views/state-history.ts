@@ -56,11 +56,19 @@ export class StateHistory {
     const node = this.trace.node[row - 1];
     if (patches === undefined || node === undefined) return [];
     const before = this.at(node, row - 1);
-    return patches.map(({ op, path, value }) => ({
-      path,
-      before: valueAt(before, path),
-      after: op === 'remove' ? undefined : value,
-    }));
+    return patches.map(({ op, path, value }) => {
+      const after = op === 'remove' ? undefined : value;
+      const parent = path.length === 0 ? undefined : valueAt(before, path.slice(0, -1));
+      // The items of a Set have no positions, and an insertion into an array replaces nothing.
+      if (parent instanceof Set) return { path: path.slice(0, -1), before: op === 'remove' ? value : undefined, after };
+      return { path, before: op === 'add' && Array.isArray(parent) ? undefined : valueAt(before, path), after };
+    });
+  }
+
+  /** Returns the rows from `first` to `last` that changed the node's state. */
+  changingRows(node: number, first: number, last: number): readonly number[] {
+    const rows = this.nodes[node]?.rows ?? [];
+    return rows.slice(countAtMost(rows, first - 1), countAtMost(rows, last));
   }
 
   /** Yields each row that assigned a field of a node's state, with the assigned value. */

@@ -27,11 +27,13 @@ export interface Step {
   readonly node?: string;
   /** The trace row, or 0 if the step was not recorded. */
   readonly row: number;
+  /** The last row whose changes the step includes, if that is later than `row`. */
+  readonly lastRow?: number;
   /** The id of the operation that the step describes. */
   readonly operation?: number;
   /** The id of the fault that the step describes. */
   readonly fault?: string;
-  /** Set if the step is in the causal past of the violating event. Others are concurrent with it, or come later. */
+  /** Set if the step is in the causal past of the violating event, if there is one. Others are concurrent with it, or come later. */
   readonly isCause?: true;
 }
 

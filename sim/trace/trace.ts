@@ -136,6 +136,8 @@ export interface TraceData {
   readonly sentences?: Readonly<Record<number, readonly string[]>>;
   /** @internal The nodes whose state can change without a recorded change. */
   readonly partlyHidden?: readonly string[];
+  /** @internal By the row of an async node's boot: the last row whose changes belong to it, because they load its state. */
+  readonly loadings?: Readonly<Record<number, number>>;
   /** The state of each node when recording started, by name. */
   readonly initial: Readonly<Record<string, unknown>>;
   readonly from: Micros;
@@ -160,6 +162,7 @@ export class Trace {
   readonly isLight: boolean;
   readonly checkReads: CheckReads[] = [];
   readonly partlyHidden = new Set<string>();
+  private loadings: Record<number, number> | undefined = undefined;
   /** The last row of the flow that is running, or 0 outside flows. */
   flowRow = 0;
   private size = 0;
@@ -254,8 +257,10 @@ export class Trace {
     return this.size;
   }
 
-  removeChanges(row: number): void {
-    delete this.changes[row];
+  /** Lets the changes of a boot last until `row`. The caller then attaches all of them again. */
+  extendBoot(boot: number, row: number): void {
+    delete this.changes[boot];
+    if (boot > 0 && row > boot) (this.loadings ??= {})[boot] = row;
   }
 
   /** Attaches state changes to a row. */
@@ -301,6 +306,7 @@ export class Trace {
 
   toData(nodes: readonly string[], initial: Readonly<Record<string, unknown>>, end: Micros): TraceData {
     return {
+      ...(this.loadings && { loadings: this.loadings }),
       ...(this.partlyHidden.size > 0 && { partlyHidden: [...this.partlyHidden] }),
       kinds: TRACE_KINDS,
       strings: [...this.stringNumbers.keys()],

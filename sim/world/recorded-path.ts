@@ -92,7 +92,7 @@ export class RecordedPath {
     const boot = node.eventLoop?.isLoading === true ? this.boots[node.index] : undefined;
     if (boot === undefined) return this.compare(node, row, before, after);
     // A boot and its loading are one change, so a durable field does not seem lost.
-    this.trace.removeChanges(boot.row);
+    this.trace.extendBoot(boot.row, row);
     this.compare(node, boot.row, boot.lost ?? {}, after);
   }
 

@@ -74,6 +74,41 @@ test('the elements that differ are shown with their writers, however long ago th
   expect(steps.at(-1).text).toContain('a.log[3].value = a-own');
 });
 
+test('of a table, only the entry that the message names is shown, with its writer on each node', async () => {
+  const main = async ({ id, show }) => {
+    const state = { outcomes: {} };
+    show(() => state);
+    for (let n = 1; n <= 30; n++) {
+      await sleep(id === 'a' ? 50 : 49);
+      state.outcomes[`tx${n}`] = n === 30 && id === 'b' ? 'abort' : 'commit';
+    }
+  };
+  const holds = (view) => {
+    const [a, b] = ['a', 'b'].map((id) => view.state(id)?.outcomes ?? {});
+    const disputed = Object.keys(a).find((tx) => (b[tx] ?? a[tx]) !== a[tx]);
+    return disputed === undefined || `${disputed} has two outcomes`;
+  };
+  const steps = await stepsWith(main, holds, { ids: ['a', 'b'] });
+  expect(new Set(steps.at(-1).text.match(/tx\d+/g))).toEqual(new Set(['tx30']));
+  const writers = steps.slice(0, -1).filter(({ all }) => all.includes('outcomes.tx30 ='));
+  expect(writers.map(({ node }) => node)).toEqual(['b', 'a']);
+});
+
+test('a value that the violation replaces is shown with its writer', async () => {
+  const main = async ({ show }) => {
+    const state = { mode: 'serving', ticks: 0 };
+    show(() => state);
+    for (let n = 1; n <= 60; n++) {
+      await sleep(20);
+      state.ticks++;
+      if (n % 5 === 0 && n <= 25) state.mode = n === 25 ? 'gone' : n % 2 === 0 ? 'serving' : 'frozen';
+    }
+    state.mode = 'revived';
+  };
+  const steps = await stepsWith(main, (view) => view.state('a')?.mode !== 'revived');
+  expect(steps.map(({ all }) => all).join()).toMatch(/→ gone[^]*gone → revived/);
+});
+
 test('a check that calls a method of an instance with private fields still gets its reads', async () => {
   class Account {
     balance = 1;

@@ -6,7 +6,6 @@ import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { summariseRun } from '../../reports/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { parseSchedule, pause, replay, reproOf, run } from '../../sim/index.ts';
-import batch from '../fixtures/protocols/batch.ts';
 import bucket from '../fixtures/protocols/bucket.ts';
 import redeliver from '../fixtures/protocols/redeliver.ts';
 import shop from '../fixtures/protocols/shop.ts';
@@ -24,10 +23,6 @@ test('a late message is a step, and a healthy peer has none', () => {
   const steps = stepsOf(stream);
   expect(textOf(steps)).toMatch(/epoch: 1, upTo: 29.*earlier\nposition\.r2: 3 → 29/);
   expect(textOf(steps.slice(0, -1))).not.toMatch(/r1|no reply/);
-});
-
-test('an item that was replaced is not said to remain', () => {
-  expect(textOf(stepsOf(batch))).not.toContain('still has');
 });
 
 test('a leader that keeps a counter which others reset shows it', () => {

@@ -14,6 +14,7 @@ import {
   holds,
   isolate,
   necessity,
+  pause,
   run,
   schedule,
 } from '../../sim/index.ts';
@@ -76,6 +77,21 @@ describe('the point of no return', () => {
     const withTimerAfter = (delay) => gamble(37, 20, (ctx) => ctx.setTimer('idle', delay));
     expect(decisiveTimes(withTimerAfter('10ms'))).toEqual([]);
     expect(decisiveTimes(withTimerAfter('15ms'))).toEqual([370_000]);
+  });
+
+  test('is absent before a fault that the failure needs', () => {
+    const afterPause = (at) => ({
+      ...ticking(
+        () => ({ ticks: 0, isArmed: false }),
+        (state, ctx) => {
+          if (++state.ticks === 37) state.isArmed = ctx.random.int(20) === 0;
+          if (state.ticks === 80) state.broken = state.isArmed && ctx.clock.monotonic > 850_000;
+        },
+      ),
+      faults: () => [pause({ node: 'a', at, for: '100ms' })],
+    });
+    expect(decisiveTimes(afterPause('505ms'))).toEqual([]);
+    expect(decisiveTimes(afterPause('105ms'))).toEqual([465_000]);
   });
 
   test('is absent if the failure is certain, or avoidable until it happens', () => {

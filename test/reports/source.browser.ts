@@ -29,6 +29,29 @@ export default defineScenario({
 });
 `;
 
+/** A counter that is stored before it changes, restarts once, and misses its deadline. */
+const STORED = `import { asyncNodes, crash, defineScenario, eventually, holds } from 'orrery';
+export default defineScenario({
+  name: 'stored', question: 'Does it count enough?', duration: '3s', recovery: false, expect: holds(),
+  faults: () => [crash({ node: 'a', at: '250ms', for: '1ms' })],
+  build: ({ world }) => ({ nodes: asyncNodes(world, 'node', ['a'], async ({ show, storage }) => {
+    const state = { count: 0, ticks: 0 };
+    show(() => state);
+    state.count = (await storage.get('count')) ?? 0;
+    setInterval(() => state.ticks++, 70);
+    while (state.count < 4) {
+      await new Promise((resolve) => setTimeout(resolve, 100));
+      await storage.put('count', state.count + 1);
+      state.count++;
+    }
+  }) }),
+  checks: ({ nodes }) => [eventually('enough', (view) => {
+    const { count, ticks } = view.state(nodes[0]) ?? {};
+    return count + ticks >= 32;
+  }, { within: '2s' })],
+});
+`;
+
 const card = (page: Page, node: string) => page.locator('.state', { has: page.locator(`strong:text-is("${node}")`) });
 
 /** Waits until the source pane marks a place, and returns the code there. */
@@ -92,6 +115,20 @@ describeInBrowser('the source in a report', (browser) => {
       owner: 'null',
       note: '""',
     });
+    await close();
+  });
+
+  test('a deadline, an fsync and a restart have the state that their steps describe', async () => {
+    const { page, close } = await visit(browser(), reportOf({ 'stored.ts': STORED }, 'stored.ts'));
+    await card(page, 'a').waitFor();
+    // The node has restarted at 351 ms, and the deadline is at 2,251 ms.
+    expect(await shownState(page, 'a')).toEqual({ count: '4', ticks: '27' });
+    await page.locator('[data-step]', { hasText: 'count: 3 → 4' }).click();
+    await page.locator('#state-changes li', { hasText: /count 3 → 4/ }).waitFor();
+    await page.locator('[data-step]', { hasText: 'restarts' }).click();
+    await page.locator('#state-changes li', { hasText: /ticks 3 → 0/ }).waitFor();
+    expect(await page.locator('#state-changes li').count()).toBe(1);
+    expect(await shownState(page, 'a')).toEqual({ count: '2', ticks: '0' });
     await close();
   });
 

@@ -70,6 +70,19 @@ describe('states reconstructed from patches', () => {
     ]);
   });
 
+  test.each([
+    ['an item that leaves a Set', { op: 'remove', path: ['set', 0], value: 'x' }, ['set "x" –']],
+    ['an item that joins a Set', { op: 'add', path: ['set', 1], value: 'y' }, ['set – "y"']],
+    ['an insertion', { op: 'add', path: ['list', 0], value: 7 }, ['list[0] – 7']],
+    ['a deleted field', { op: 'remove', path: ['n'] }, ['n 1 –']],
+    ['a new state', { op: 'replace', path: [], value: { set: new Set(['x']), list: [5], n: 0 } }, ['n 1 0']],
+  ])('%s is shown as what it is', (_name, patch, expected) => {
+    const initial = { a: { set: new Set(['x']), list: [5], n: 1 } };
+    const trace = { nodes: ['a'], node: [0], initial, patches: { 1: [patch] } };
+    const { changes } = statesAt(new StateHistory(trace), trace, { row: 1, since: 0, nodes: ['a'] });
+    expect(changes.map(({ path, before, after }) => `${path} ${before} ${after}`)).toEqual(expected);
+  });
+
   test('a primitive field can be tracked over time', () => {
     const trace = traceOf(recorded('lease-drift'));
     const history = new StateHistory(trace);

@@ -3,10 +3,10 @@ import { describe, expect, test } from '@jest/globals';
 import { DEEP_BUGS } from '../../bench/deep-bugs/index.ts';
 import { ASYNC_SYSTEMS } from '../../bench/steps/async-systems.ts';
 import { explainFailure, shrunkFinding } from '../../bench/steps/runs.ts';
+import { statesAt } from '../../reports/page/engine/states-at.ts';
 import { StateHistory } from '../../reports/views/state-history.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
-import { canonicalJson } from '../../sim/base/json.ts';
-import { always, defineActor, defineScenario, holds, inOwnTurn, replay, run } from '../../sim/index.ts';
+import { always, crash, defineActor, defineScenario, holds, inOwnTurn, replay, run } from '../../sim/index.ts';
 import { readParams } from '../../sim/run/params.ts';
 import batch from '../fixtures/protocols/batch.ts';
 import stream from '../fixtures/protocols/stream.ts';
@@ -31,10 +31,6 @@ function valueAt(value, path) {
 
 const shown = (value) => (typeof value === 'number' ? String(Math.round(value)) : String(value));
 const sizeOf = (list) => String(list?.size ?? list?.length);
-const itemsOf = (value) =>
-  Array.isArray(value) || value instanceof Set
-    ? [...value].map((item) => canonicalJson(item))
-    : [...(value instanceof Map ? value.keys() : Object.keys(value ?? {}))].map(String);
 
 /** Each rule returns whether its claim is true of the states before the event, after it and at the violation. */
 const RULES = [
@@ -54,10 +50,6 @@ const RULES = [
   [
     String.raw`${PATH} (?:gains|loses) .* \(length (\d+) → (\d+)\)`,
     ({ before, after }, path, a, b) => sizeOf(valueAt(before, path)) === a && sizeOf(valueAt(after, path)) === b,
-  ],
-  [
-    `${PATH} still has (.*?)…? at the deadline`,
-    ({ last }, path, item) => itemsOf(valueAt(last, path)).some((one) => one.startsWith(item)),
   ],
   [
     String.raw`\d+ times.*, also from (.*?)(?: and \d+ more)?(?: \(values vary\))?`,
@@ -129,7 +121,25 @@ function claimsOf(result) {
     const states = isInvariant ? [facts.after] : [facts.last];
     return { line, isTrue: states.some((state) => shown(valueAt(state, path.slice(node.length + 1))) === value) };
   });
-  return [...lines, ...ofViolation];
+  return [...lines, ...ofViolation, ...events.flatMap((step) => pageClaims(trace, history, step))];
+}
+
+/** The HTML report must show each step's simple changes too, and no change that leaves a value as it is. */
+function pageClaims(trace, history, { number, row, lastRow, node, changes = [] }) {
+  const shown = statesAt(history, trace, { row, lastRow, since: 0, nodes: [node] });
+  const assigned = changes.flatMap(
+    (line) => new RegExp(`^(\\w+): ${VALUE} → (?:true|false|\\d{1,9})$`).exec(line)?.[1] ?? [],
+  );
+  return [
+    ...assigned.map((field) => ({
+      line: `${number}. the report shows ${field} as changed`,
+      isTrue: shown.changes.some(({ path }) => path === field),
+    })),
+    ...shown.changes.map(({ path, before, after }) => ({
+      line: `${number}. ${path} ${before} → ${after}`,
+      isTrue: before !== after || before.includes('…'),
+    })),
+  ];
 }
 
 const explained = (scenario) => explainFailure(scenario, { result: run(scenario) });
@@ -173,6 +183,47 @@ test('a violation shows the state of its own event, and not that of a later one 
     expect: holds(),
   });
   expect(explained(scenario).steps.at(-1).text).toMatch(/n\.count = 9$/);
+});
+
+test('a write that a crash has lost does not stand for the same write on other nodes', () => {
+  const replica = defineActor({
+    role: 'replica',
+    init: () => ({ value: null }),
+    on: {
+      copy(state, { value }, ctx) {
+        state.value = value;
+        ctx.disk.write('value', value);
+        return {};
+      },
+      read: ({ value }) => ({ value }),
+    },
+  });
+  const writerTo = (replicas) =>
+    defineActor({
+      role: 'writer',
+      init: () => ({ missing: null }),
+      start: (_state, ctx) =>
+        ctx.spawn(function* () {
+          for (let n = 1; n <= 20; n++) yield* ctx.all(replicas.map((to) => ctx.call(to, 'copy', { value: `v${n}` })));
+          yield* ctx.sleep('500ms');
+          for (const to of replicas) if ((yield* ctx.call(to, 'read', {})).value === null) ctx.state.missing = 'v20';
+        }),
+    });
+  const scenario = defineScenario({
+    name: 'copies',
+    question: 'Do all replicas keep the value?',
+    duration: '1s',
+    build({ world }) {
+      const replicas = ['p1', 'p2', 'p3'].map((id) => world.node(id, { actor: replica }));
+      world.node('w', { actor: writerTo(replicas) });
+    },
+    faults: () => [crash({ node: 'p2', at: '300ms', for: '1ms' })],
+    checks: () => [always('all have it', (view) => view.state('w').missing === null || 'a replica has lost v20')],
+    expect: holds(),
+  });
+  const steps = explained(scenario).steps.map(({ text, changes = [] }) => [text, ...changes].join());
+  const lost = steps.filter((text) => /not synced/.test(text)).join();
+  expect(new Set(lost.match(/\bp\d/g))).toEqual(new Set(['p2']));
 });
 
 test.each([...ASYNC_SYSTEMS])(

@@ -60,6 +60,13 @@ describe('a crash', () => {
     expect(partialCrashText(writes, ['intact', 'intact', 'intact'])).toBeUndefined();
   });
 
+  test('names the keys of a storage, in which all writes share one file', () => {
+    const put = (key) => ({ op: 'put', key, value: 1 });
+    const records = [put('order'), { op: 'batch', value: [put('outbox'), { op: 'delete', key: 'cart' }] }];
+    const stored = records.map((value) => ({ file: 'storage', value }));
+    expect(partialCrashText(stored, ['intact', 'lost'])).toMatch(/kept 1 \(order\).*lost 1 \(outbox, cart\)/);
+  });
+
   test('that tears a record is in the trace when the node restarts @slow', () => {
     expect(notesIn('wal-failure-torn-record', /tore 1 \(wal-2\)/)).toContainEqual(
       expect.objectContaining({ node: 's1', at: 3_101_000 }),

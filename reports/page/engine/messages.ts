@@ -136,9 +136,15 @@ export interface EngineProtocol {
     ask: { readonly plan: Plan; readonly property: string; readonly at: number; readonly salt: number };
     answer: { readonly point: InevitabilityPoint };
   };
-  /** Returns the states of the given nodes after a row, and the changes that the row made. */
+  /** Returns the states of the given nodes after a row, or after `lastRow`, and the changes that those rows made. */
   states: {
-    ask: { readonly which: RunKind; readonly row: number; readonly since: number; readonly nodes: readonly string[] };
+    ask: {
+      readonly which: RunKind;
+      readonly row: number;
+      readonly lastRow?: number;
+      readonly since: number;
+      readonly nodes: readonly string[];
+    };
     answer: {
       readonly states: readonly NodeState[];
       /** The changes made by the row, or by the event that produced it. `changedBy` is the row that made them. */

@@ -125,10 +125,10 @@ class RequestHandler {
     return { point: { at, ...tally, ...wilson(tally.violated, tally.runs) } };
   }
 
-  private states({ which, row, since, nodes }: EngineRequest<'states'>): EngineResponse<'states'> {
+  private states({ which, ...cursor }: EngineRequest<'states'>): EngineResponse<'states'> {
     const trace = this.kept.get(which)?.trace;
     if (trace === undefined) return { states: [], changes: [], changedBy: 0 };
-    return statesAt(this.historyOf(which, trace), trace, { row, since, nodes });
+    return statesAt(this.historyOf(which, trace), trace, cursor);
   }
 
   private writer({ which, node, path, row }: EngineRequest<'writer'>): EngineResponse<'writer'> {

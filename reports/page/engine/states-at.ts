@@ -8,6 +8,8 @@ import type { EngineRequest, EngineResponse, NodeState, PlainValue, StateChange,
 
 export interface Cursor {
   readonly row: number;
+  /** The last row of the event, if that is not `row`. The states are those after it. */
+  readonly lastRow?: number;
   /** A field counts as changed if it differs from its value at this row. */
   readonly since: number;
   readonly nodes: readonly string[];
@@ -16,21 +18,33 @@ export interface Cursor {
 export function statesAt(
   history: StateHistory,
   trace: StateTrace,
-  { row, since, nodes }: Cursor,
+  { row, lastRow = row, since, nodes }: Cursor,
 ): EngineResponse<'states'> {
-  const changedBy = history.changes(row).length > 0 ? row : eventOf(trace, row);
+  const changedBy = lastRow > row || history.changes(row).length > 0 ? row : eventOf(trace, row);
   const states = nodes.map((node): NodeState => {
     const index = trace.nodes.indexOf(node);
     const at = (one: number): unknown => history.at(index, one);
-    const fields = fieldsOf(at(row), at(since), at(changedBy - 1), new NodeTerms(node, trace.wordings?.[index]));
+    const fields = fieldsOf(at(lastRow), at(since), at(changedBy - 1), new NodeTerms(node, trace.wordings?.[index]));
     const isModel = trace.customNodes?.includes(node) === false;
-    return { node, changedBy: history.lastChange(index, row), isModel, fields };
+    return { node, changedBy: history.lastChange(index, lastRow), isModel, fields };
   });
-  return { states, changes: changesAt(history, changedBy), changedBy };
+  return { states, changes: changesAt(history, trace, changedBy, lastRow > row ? lastRow : changedBy), changedBy };
 }
 
-const changesAt = (history: StateHistory, row: number): StateChange[] =>
-  history.changes(row).flatMap(({ path, before, after }) => differences(path, before, after));
+/** Patches can undo each other if they are from several rows or replace the whole state, so such states are compared. */
+function changesAt(history: StateHistory, trace: StateTrace, first: number, last = first): StateChange[] {
+  const node = trace.node[first - 1] as number;
+  const rows = history.changingRows(node, first, last);
+  const changes = rows.flatMap((row) => history.changes(row));
+  if (rows.length <= 1 && changes.every(({ path }) => path.length > 0))
+    return changes.flatMap(({ path, before, after }) => differences(path, before, after));
+  const before = history.at(node, first - 1) ?? {};
+  const after = history.at(node, last);
+  if (!isObjectLiteral(before) || !isObjectLiteral(after)) return differences([], before, after);
+  return [...new Set([...Object.keys(before), ...Object.keys(after)])].flatMap((key) =>
+    differences([key], before[key], after[key]),
+  );
+}
 
 const EVENTS_PER_PAGE = 200;
 
@@ -43,7 +57,7 @@ export function pastChanges(
   const rows = Object.keys(trace.patches)
     .map(Number)
     .filter((row) => row < before && past[row] === 1);
-  const events = rows.slice(-EVENTS_PER_PAGE).map((row) => ({ row, changes: changesAt(history, row) }));
+  const events = rows.slice(-EVENTS_PER_PAGE).map((row) => ({ row, changes: changesAt(history, trace, row) }));
   return { events, earlier: rows.length - events.length };
 }
 
@@ -53,6 +67,7 @@ const LONGEST = 1_000;
 const MOST_PARTS = 12;
 
 function valueText(value: unknown): string {
+  if (value === undefined) return abbreviate(value);
   try {
     const text = canonicalJson(value);
     if (text.length <= LONGEST) return text;
@@ -64,6 +79,7 @@ function valueText(value: unknown): string {
 
 /** Splits the replacement of a long value into the parts that differ, because abbreviation could hide them. */
 function differences(path: readonly (string | number)[], before: unknown, after: unknown): StateChange[] {
+  if (isEqual(before, after)) return [];
   const whole = { path: pathText(path), keys: path, before: abbreviate(before), after: valueText(after) };
   const old = partsOf(before);
   const now = partsOf(after);
