@@ -28,6 +28,7 @@ export { Digest, textDigest } from './trace/digest.ts';
 export { SERVICE_NAME } from './trace/service-requests.ts';
 export { TRACE_KINDS } from './trace/trace.ts';
 export { defineModel } from './world/actor.ts';
+export { indefinite } from './world/call.ts';
 export { isPassedOn } from './world/call-error.ts';
 export type { SideCall } from './world/call-observer.ts';
 export type { ClientPlan, KeptOperation } from './world/kept-operations.ts';

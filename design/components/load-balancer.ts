@@ -4,6 +4,7 @@ import { loadBalancer, type LoadBalancerOptions } from '../../models/balancer/lo
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import type { Design, Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
+import { isBuiltWith } from '../core/legacy.ts';
 import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { either, mapped, record, yesForDefaults } from '../core/record-types.ts';
 import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
@@ -31,6 +32,12 @@ import { asNode, componentName, defined, refsOf, type Site } from '../framework/
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
 const TIMEOUT = timeoutField('The maximum time to wait for each backend.', '1s');
+const CONNECT_TIMEOUT = field(
+  'connect timeout',
+  period,
+  'The time within which a backend must accept a new connection. A request that never connected is retried, even a write. `timeout` includes this time.',
+  { absent: 'requests use open connections, so the outcome on a dead backend is unknown' },
+);
 const BACKEND_RETRIES = field(
   'retries',
   countFromZero,
@@ -41,8 +48,10 @@ const BACKEND_RETRIES = field(
   },
 );
 const RETRY_ON = retryOnField(
-  'The failures that are retried, each with those before it: a backend that is not ready, any other rejection, and the `error rate` of a component in a read or in any request. Timeouts, resets and the errors of a `bad version` are not retried, because the request may have taken effect. If `retries` is set, the default is `errors`. The rejections of a rate limiter are retried only if this field is set.',
+  'The failures that are retried, each with those before it: a backend that is not ready or never connected, any other rejection, the `error rate` of a component in a read or in any request, and the timeout or reset of a read or of any request. With `write timeouts`, a write can take effect twice. The errors of a `bad version` are never retried. If `retries` is set, the default is `timeouts`, as in nginx. The rejections of a rate limiter are retried only if this field is set.',
   'errors',
+  'timeouts',
+  'write timeouts',
 );
 const HEALTH_CHECK = field(
   'health check',
@@ -295,6 +304,11 @@ function backupPriorities(
 /** A design that sets the number of retries has asked for them. */
 const setsRetries = (component: Component): boolean => settingOf(component, BACKEND_RETRIES, RETRIES) !== undefined;
 
+function retryOnOf(component: Component): NonNullable<LoadBalancerOptions<never, never>['retryOn']> {
+  if (!setsRetries(component) || isSet(component, RETRY_ON)) return valueOf(component, RETRY_ON);
+  return isBuiltWith(component, 'balancerRetriesTimeouts') ? 'timeouts' : 'errors';
+}
+
 export const LOAD_BALANCER: ComponentType = {
   ...term('load balancer', { key: 'balancer', synonyms: ['lb', 'api gateway'] }),
   description: 'Distributes requests over the instances of the components that it calls.',
@@ -305,6 +319,7 @@ export const LOAD_BALANCER: ComponentType = {
     ROUTES,
     PREFER,
     TIMEOUT,
+    CONNECT_TIMEOUT,
     BACKEND_RETRIES,
     RETRY_ON,
     HEALTH_CHECK,
@@ -328,10 +343,15 @@ export const LOAD_BALANCER: ComponentType = {
   },
   usage,
   optimism(component, all) {
-    // A balancer that sets `retries` also retries the errors of writes, which is then the default that can hide a failure.
+    // A balancer that sets `retries` retries more, which is then the default that can hide a failure.
     const optimism = retriesFailures(RETRY_ON, 'retried', component, all);
     if (optimism === undefined || !setsRetries(component)) return optimism;
-    return { ...optimism, on: 'errors', off: 'read errors', claim: 'retries the errors of writes' };
+    return {
+      ...optimism,
+      on: retryOnOf(component),
+      off: 'read errors',
+      claim: 'retries the errors of writes and the timeouts of reads',
+    };
   },
   validate: (component, design) => [
     ...outlierWarnings(component, design),
@@ -368,11 +388,12 @@ export const LOAD_BALANCER: ComponentType = {
         ...choiceOptions(component, site, index, window !== undefined),
         timeout: settingOf(component, TIMEOUT, CALL_TIMEOUT),
         ...(retries === undefined ? {} : { attempts: 1 + retries }),
-        retryOn: setsRetries(component) && !isSet(component, RETRY_ON) ? 'errors' : valueOf(component, RETRY_ON),
+        retryOn: retryOnOf(component),
         ...finalCodesOf(RETRY_ON, component, site),
         ...activeOptions(component),
         ...passiveOptions(component),
         ...defined({
+          connectTimeout: valueOf(component, CONNECT_TIMEOUT),
           // A controller adds and removes instances during the run, so the list of backends changes.
           discovery: callees.some(isControlled) || undefined,
           priorities:

@@ -1,7 +1,7 @@
 /** The defaults that can make a design look better than the real system, and the fields that turn them off. */
 import type { Actor } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
-import type { RetryOn } from '../../models/base/retry-on.ts';
+import type { BalancerRetryOn, RetryOn } from '../../models/base/retry-on.ts';
 import { withoutDeduplication } from '../../models/storage/without-deduplication.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
 import { isBuiltWith } from '../core/legacy.ts';
@@ -58,14 +58,17 @@ export function withDeduplication(actor: object, component: Component, site: Sit
   return valueOf(component, STORE_DEDUPLICATION) ? own : site.use({ withoutDeduplication }).withoutDeduplication(own);
 }
 
-export const retryOnField = (description: string, ...more: readonly 'errors'[]): Field<RetryOn> =>
-  field('retry on', oneOf<RetryOn>('unreachable', 'rejections', 'read errors', ...more), description, {
+export const retryOnField = <More extends BalancerRetryOn = never>(
+  description: string,
+  ...more: readonly More[]
+): Field<RetryOn | More> =>
+  field('retry on', oneOf<RetryOn | More>('unreachable', 'rejections', 'read errors', ...more), description, {
     default: 'read errors',
   });
 
 /** Like nginx, a proxy passes on the rejection of a rate limiter (HTTP 429), unless its `retry on` says otherwise. */
 export function finalCodesOf(
-  setting: Field<RetryOn>,
+  setting: Field<BalancerRetryOn>,
   proxy: Component,
   { components }: Site,
 ): { readonly finalCodes?: readonly string[] } {

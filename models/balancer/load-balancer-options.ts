@@ -34,16 +34,23 @@ export interface LoadBalancerOptions<P, S> {
   /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
+   * The time within which a backend must accept the connection of an attempt. A request that never connected had no effect,
+   * so it is retried whatever its message. `timeout` includes this time.
+   * @defaultValue Requests use open connections, so a dead backend causes a timeout or a reset with an unknown outcome.
+   */
+  readonly connectTimeout?: Duration;
+  /**
    * The maximum number of backends to try for one request, at least 1.
    * @defaultValue All backends.
    */
   readonly attempts?: number;
   /**
-   * The definite failures that are retried. Each value includes those before it: `unreachable` (the backend is not
-   * serving), `rejections`, `read errors` (the code `error` in response to a read) and `errors`.
+   * The failures that are retried. Each value includes those before it: `unreachable` (the backend is not serving),
+   * `rejections`, `read errors` (the code `error` in response to a read) and `errors`, which are all definite. `timeouts` adds
+   * the timeouts and resets of requests with `op: 'read'`, and `write timeouts` those of all requests.
    * @defaultValue `'errors'`
    */
-  readonly retryOn?: RetryOn;
+  readonly retryOn?: RetryOn | 'timeouts' | 'write timeouts';
   /**
    * The codes of the rejections that go to the caller like responses, such as `rate-limited`. They are not retried, and
    * do not eject a backend.
@@ -143,6 +150,7 @@ export const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, neve
   phase: true,
   timeout: true,
   deadline: renamedTo('timeout'),
+  connectTimeout: true,
   attempts: true,
   retryOn: true,
   finalCodes: true,

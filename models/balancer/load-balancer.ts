@@ -2,8 +2,9 @@
  * A load balancer: a proxy for any protocol that spreads requests over backends and avoids those that fail.
  *
  * Guarantee: no request is lost while a healthy backend is reachable. An attempt that failed *definitely* (rejected, or
- * never started) is retried on another backend, unless `retryOn` excludes it. After a timeout or a reset the request may have taken effect, so it is
- * retried only if its message is declared idempotent. Otherwise the error goes to the caller.
+ * never connected) is retried on another backend, unless `retryOn` excludes it. After any other timeout or reset the
+ * request may have taken effect, so it is retried only if its message is declared idempotent, or `retryOn` includes
+ * timeouts. Otherwise the error goes to the caller. This follows `proxy_next_upstream` of nginx.
  *
  * The backend is selected in steps. If there are pools, the request's content selects one. Pools correspond to Envoy's
  * subsets, but are selected by the request instead of by metadata. With `priorities`, a level is selected next
@@ -23,6 +24,8 @@ import {
   ConfigError,
   checkOptions,
   defineModel,
+  durationText,
+  indefinite,
   isPassedOn,
   oneOf,
   parsePeriod,
@@ -39,7 +42,7 @@ import {
   type NodeRef,
 } from '../../sim/internal.ts';
 import { resultOf } from '../base/result-of.ts';
-import { isRetriedOn, RETRY_ON, type RetryOn } from '../base/retry-on.ts';
+import { BALANCER_RETRY_ON, isRepeatedOn, isRetriedOn, type BalancerRetryOn } from '../base/retry-on.ts';
 import { succeeds } from '../base/attempt.ts';
 import { affinity, type Affinity, type StickTable } from './affinity.ts';
 import { activeRules, freshBackend, isUsable, passiveRules } from './health.ts';
@@ -136,7 +139,7 @@ class BalancerBehaviour<P, S> {
   private readonly pools: readonly Pool[];
   private readonly callOptions: CallOptions;
   private readonly attempts: number;
-  private readonly retryOn: RetryOn;
+  private readonly retryOn: BalancerRetryOn;
   private readonly idempotent: ReadonlySet<string>;
   private readonly affinity: Affinity | undefined;
   private readonly slowStart: SlowStart | undefined;
@@ -167,9 +170,13 @@ class BalancerBehaviour<P, S> {
     this.identities = backends.map(({ id }, index) => ({ index, id, weight: weights?.[index] ?? 1 }));
     this.pools = poolsOf(options);
     this.panic = panic;
-    this.callOptions = { timeout: parsePeriod(options.timeout ?? '1s', 'balancer.timeout') };
+    const { timeout = '1s', connectTimeout } = options;
+    this.callOptions = {
+      timeout: parsePeriod(timeout, 'balancer.timeout'),
+      ...(connectTimeout !== undefined && { connectTimeout: parsePeriod(connectTimeout, 'balancer.connectTimeout') }),
+    };
     this.attempts = wholeNumber(attempts, 'balancer.attempts');
-    this.retryOn = oneOf(options.retryOn ?? 'errors', RETRY_ON, 'balancer.retryOn');
+    this.retryOn = oneOf(options.retryOn ?? 'errors', BALANCER_RETRY_ON, 'balancer.retryOn');
     const { idempotent = [] } = options;
     if (!Array.isArray(idempotent)) throw new ConfigError('balancer.idempotent', idempotent, 'a list of messages');
     this.idempotent = new Set<string>(idempotent as readonly string[]);
@@ -236,12 +243,14 @@ class BalancerBehaviour<P, S> {
         if (!(error instanceof CallError)) throw error;
         const isFinal = this.options.finalCodes?.includes(error.code) === true;
         this.ended(ctx, request.pool, chosen, sent, isFinal ? undefined : error);
-        if (isFinal) throw error;
+        // An earlier attempt may have taken effect, although this one has not.
+        request.error = request.error?.definite === false ? (indefinite(error) as CallError) : error;
+        if (isFinal) throw request.error;
         request.tried.push(chosen);
-        request.error = error;
         const retryOn =
           !hasChange(ctx.behaviour, 'balancerSparesWrites') && this.retryOn === 'read errors' ? 'errors' : this.retryOn;
-        if (!isRetriedOn(retryOn, error, payload) || !this.mayRetry(request, message, error, ctx)) throw error;
+        const isRepeatable = error.definite || this.idempotent.has(message) || isRepeatedOn(retryOn, error, payload);
+        if (!isRepeatable || !isRetriedOn(retryOn, error, payload) || !this.mayRetry(request, ctx)) throw request.error;
       }
     }
   }
@@ -268,14 +277,8 @@ class BalancerBehaviour<P, S> {
     return chosen;
   }
 
-  private mayRetry(
-    { pool, tried }: Placed,
-    message: string,
-    error: CallError,
-    ctx: Context<LoadBalancerState<S>>,
-  ): boolean {
-    const repeatable = error.definite || this.idempotent.has(message);
-    if (!repeatable || tried.length >= Math.min(this.attempts, pool.members.length)) return false;
+  private mayRetry({ pool, tried }: Placed, ctx: Context<LoadBalancerState<S>>): boolean {
+    if (tried.length >= Math.min(this.attempts, pool.members.length)) return false;
     const { backends, discovery } = this.options;
     const isUntried = (index: number): boolean => !tried.includes(index) && ctx.isEndpoint(backends[index] as NodeRef);
     return discovery !== true || pool.members.some(isUntried);
@@ -400,7 +403,8 @@ class BalancerBehaviour<P, S> {
       const backend = state.backends[chosen] as BackendState;
       assert(backend.inFlight > 0, 'an attempt ends only once');
       backend.inFlight--;
-      const refused = error?.definite === true;
+      // A backend that accepts no connection has not rejected the request.
+      const refused = error?.definite === true && error.kind !== 'timeout' && error.kind !== 'reset';
       const { passive } = this;
       const { policy } = this.options;
       if (policy.ended !== undefined) {
@@ -418,7 +422,8 @@ class BalancerBehaviour<P, S> {
     if (this.passive?.eject(backend, state.backends, ctx.clock.monotonic) !== true) return;
     state.outUntil = Math.max(state.outUntil, backend.ejectedUntil);
     ctx.count('ejected');
-    ctx.note(`ejects ${backend.id}`);
+    const length = Math.round((backend.ejectedUntil - ctx.clock.monotonic) / 1_000) * 1_000;
+    ctx.note(`ejects ${backend.id} for ${durationText(length)}`);
   }
 
   /** Runs one active health check of a backend. */
@@ -455,7 +460,7 @@ interface Placed {
   readonly cookie: string | undefined;
   /** The backends on which this request has already failed. */
   readonly tried: number[];
-  /** The failure of the last attempt. */
+  /** The failure of the last attempt. It is definite only if all were. */
   error: CallError | undefined;
 }
 

@@ -7,6 +7,11 @@ export const RETRY_ON = ['unreachable', 'rejections', 'read errors', 'errors'] a
 
 export type RetryOn = (typeof RETRY_ON)[number];
 
+/** A load balancer can also repeat a request whose outcome is unknown. */
+export const BALANCER_RETRY_ON: readonly BalancerRetryOn[] = [...RETRY_ON, 'timeouts', 'write timeouts'];
+
+export type BalancerRetryOn = RetryOn | 'timeouts' | 'write timeouts';
+
 /** A process that is starting refuses connections, and a proxy of a replicated store looks for its primary. */
 const NOT_SERVING: ReadonlySet<string> = new Set(['not-ready', 'not-primary', 'not-leader']);
 
@@ -18,5 +23,16 @@ function failureClassOf(error: CallError, request: unknown): RetryOn {
   return ((request as Partial<ComponentRequest> | undefined)?.op ?? 'read') === 'read' ? 'read errors' : 'errors';
 }
 
-export const isRetriedOn = (retryOn: RetryOn, error: CallError, request: unknown): boolean =>
-  RETRY_ON.indexOf(failureClassOf(error, request)) <= RETRY_ON.indexOf(retryOn);
+export const isRetriedOn = (retryOn: BalancerRetryOn, error: CallError, request: unknown): boolean =>
+  BALANCER_RETRY_ON.indexOf(failureClassOf(error, request)) <= BALANCER_RETRY_ON.indexOf(retryOn);
+
+/**
+ * Returns whether a request is repeated although it may have taken effect, because its backend has not responded. Only a
+ * request with the `op` of a read counts as one.
+ */
+export function isRepeatedOn(retryOn: BalancerRetryOn, { kind }: CallError, request: unknown): boolean {
+  const isRead = (request as Partial<ComponentRequest> | undefined)?.op === 'read';
+  return (
+    (kind === 'timeout' || kind === 'reset') && (retryOn === 'write timeouts' || (retryOn === 'timeouts' && isRead))
+  );
+}

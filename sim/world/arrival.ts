@@ -5,6 +5,7 @@ import { refuseConnection } from './broken-connection.ts';
 import type { CallOp, Response } from './call.ts';
 import { CallError, reject } from './call-error.ts';
 import type { CompiledActor, FlowHandler, HandlerStep } from './compiled-actor.ts';
+import { ConnectingCall } from './connecting-call.ts';
 import type { Context } from './context.ts';
 import { WorkOp } from './cpu.ts';
 import { EventKind } from './event-kind.ts';
@@ -26,6 +27,7 @@ export function arrive(world: World, index: number): void {
   const { queue, network } = world;
   const { kind, a, payload } = queue;
   if (network.mayIntercept && queue.c !== DELAYED && isIntercepted(world, index)) return;
+  if (world.hasConnectingCalls && isAbandoned(world, world.nodes[index] as Node)) return;
   const isPrompt = ((world.columns.marks[index] as number) & NOT_PROMPT) === 0;
   if (!isPrompt && isHeldUp(world, world.nodes[index] as Node)) return;
   network.delivered++;
@@ -53,23 +55,35 @@ function isIntercepted({ queue, network, nodes }: World, index: number): boolean
   return network.intercept(nodes[b] as Node, nodes[index] as Node, kind, a, c, payload, cause);
 }
 
+/** Drops a request whose caller has given up connecting. */
+function isAbandoned(world: World, node: Node): boolean {
+  const { kind, payload } = world.queue;
+  if (kind !== EventKind.request || !(payload instanceof ConnectingCall) || payload.connect(node)) return false;
+  drop(world, node, 'connect timeout');
+  return true;
+}
+
+function drop(world: World, node: Node, why: string): void {
+  const { kind, a, b, c, payload, cause } = world.queue;
+  world.network.dropped++;
+  world.traffic?.lost(b, node.index, kind, payload);
+  const envelope: Envelope = { kind, message: a, payload, sizeBytes: 0, index: c, cause };
+  world.trace?.dropped(world.nodes[b] as Node, node, envelope, why);
+}
+
 /**
  * Returns true if the message cannot be handled now: the node is down (it is lost), paused (it is held) or slow (it is
  * delayed).
  */
 function isHeldUp(world: World, node: Node): boolean {
-  const { queue, network } = world;
+  const { queue } = world;
   const { kind, a, b, c, payload, cause } = queue;
   if (node.status === 'paused') {
     world.hold(node);
     return true;
   }
   if (node.status !== 'up') {
-    network.dropped++;
-    world.traffic?.lost(b, node.index, kind, payload);
-    const from = world.nodes[b] as Node;
-    const envelope: Envelope = { kind, message: a, payload, sizeBytes: 0, index: c, cause };
-    world.trace?.dropped(from, node, envelope, node.status);
+    drop(world, node, node.status);
     if (kind === EventKind.request) refuseConnection(world, payload as CallOp, node);
     else if (payload instanceof Segment) payload.refused();
     return true;

@@ -56,7 +56,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     world.logs?.called(this);
     this.to.callObserver?.('sent', this, world.now);
     // Set the timeout first, so that a timeout of zero fires before any response.
-    this.alarm = world.alarm(node, this.timeout, this);
+    this.alarm = world.alarm(node, this.firstAlarm(node), this);
     world.network.send(
       node.index,
       this.to.index,
@@ -67,6 +67,14 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     );
   }
 
+  protected firstAlarm(_node: Node): Micros {
+    return this.timeout;
+  }
+
+  protected timeoutError(): CallError {
+    return timeout(`${this.to.id} did not answer ${this.message} within ${durationText(this.timeout)}`);
+  }
+
   override wake(): void {
     this.alarm = NO_EVENT;
     // A timeout that a pause has held cannot be cancelled, so it may fire after the call has ended.
@@ -74,7 +82,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     if (!this.waiting && hasChange(this.to.world.behaviour, 'silentLateTimeouts')) return;
     this.from?.world.trace?.timedOut(this.from, this);
     this.from?.world.traffic?.timedOut(this.from.index, this.to.index, this);
-    const failure = timeout(`${this.to.id} did not answer ${this.message} within ${durationText(this.timeout)}`);
+    const failure = this.timeoutError();
     this.from?.world.logs?.failed(this, failure);
     this.to.callObserver?.('failed', this, this.to.world.now, failure);
     this.noteOutcome(false, failure);
@@ -120,7 +128,8 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   }
 }
 
-const indefinite = (failure: unknown): unknown =>
+/** Returns the failure for a request of which another copy may have taken effect. */
+export const indefinite = (failure: unknown): unknown =>
   failure instanceof CallError && failure.definite
     ? new CallError(failure.kind, failure.code, failure.message, false, failure.detail)
     : failure;

@@ -2,6 +2,7 @@
 import { parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { NodeRef } from './actor.ts';
 import { CallOp, DEFAULT_SIZE_BYTES, DEFAULT_TIMEOUT, SleepOp } from './call.ts';
+import { ConnectingCall } from './connecting-call.ts';
 import { refusedCall } from './endpoints.ts';
 import { FlowOp } from './flow.ts';
 import type { CallOptions } from './message-options.ts';
@@ -29,7 +30,9 @@ export function createCall(
   const timeout = given === undefined ? DEFAULT_TIMEOUT : duration(given, 'timeout');
   const size = options.sizeBytes ?? DEFAULT_SIZE_BYTES;
   const replySize = options.replySizeBytes ?? DEFAULT_SIZE_BYTES;
-  const { retry } = options;
+  const { retry, connectTimeout } = options;
+  if (connectTimeout !== undefined)
+    return new ConnectingCall(target, message, payload, timeout, size, replySize).connectingWithin(connectTimeout);
   if (retry === undefined) return new CallOp(target, message, payload, timeout, size, replySize);
   const attempt = (n: number): CallOp => {
     if (n > 1 && from.guard === undefined) from.ctx.narrator?.say(`retries a call to ${target.id} (attempt ${n})`);

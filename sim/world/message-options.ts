@@ -30,4 +30,6 @@ export interface CallOptions extends SendOptions {
    * @defaultValue `512`
    */
   readonly replySizeBytes?: number;
+  /** @internal The time within which a call without `retry` must open its connection (connecting-call.ts). */
+  readonly connectTimeout?: number;
 }

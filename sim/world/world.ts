@@ -114,6 +114,8 @@ export class World {
   dispatched = 0;
   /** @internal The index of the node whose message the running code handles, or −1. */
   sender = -1;
+  /** @internal Whether any call has had a connect timeout. */
+  hasConnectingCalls = false;
   /** @internal */
   readonly guards: Guards;
   booting: Node | undefined = undefined;

@@ -75,7 +75,7 @@ describe('a load balancer', () => {
 
   test('that sets its retries also retries the errors of writes, with a warning', () => {
     const { status, warnings } = runWith(proxied('load balancer', '0%'), { 'front.retries': '3' });
-    expect([status, warnings]).toEqual(['held', [expect.stringContaining('retry on: errors')]]);
+    expect([status, warnings]).toEqual(['held', [expect.stringContaining('retry on: timeouts')]]);
   });
 
   test('passes on the error of a bad version even if it retries on errors, and its caller can retry', () => {

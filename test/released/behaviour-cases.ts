@@ -103,6 +103,13 @@ export const CASES = {
       `${USERS}\n  db: { type: raft store }`,
       'faults: [{ pause: db.1, at: 1s, for: 1s }, { pause: db.2, at: 2s, for: 1s }, { pause: db.3, at: 3s, for: 500ms }]',
     ),
+    balancerRetriesTimeouts: design(
+      `
+  users: { type: clients, rate: 30/s, calls: { lb: { timeout: 3s } } }
+  lb: { type: load balancer, timeout: 200ms, retries: 2, calls: api }
+  api: { type: server, instances: 3 }`,
+      'faults: [{ crash: api.1, at: 2s }]\nchecks: { availability: 99% }',
+    ),
   },
 };
 
