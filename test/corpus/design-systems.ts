@@ -31,4 +31,6 @@ export const DESIGN_SYSTEMS: readonly DesignSystem[] = [
   { file: 'designs/rate-limiter.yaml', twin: { 'gate.on-failure': 'fail open' }, violates: 'rate limit' },
   { file: 'designs/retry-storm.yaml', twin: { 'api.max-queue': 'unlimited' }, violates: 'recovery' },
   { file: 'designs/shop.yaml', twin: { 'users.lb.retries': '0' }, violates: 'availability' },
+  { file: 'designs/dead-server.yaml', twin: { 'users.lb.retries': '0' }, violates: 'availability' },
+  { file: 'designs/lost-zone.yaml', twin: { 'db.failover': '60s' }, violates: 'availability' },
 ];

@@ -33,6 +33,13 @@ describe('the reads of a dead machine', () => {
   });
 });
 
+test.each(['dead-server', 'lost-zone'])('%s meets 99.9 %% with enough requests to tell @slow', (name) => {
+  const text = readFileSync(`test/corpus/designs/${name}.yaml`, 'utf8');
+  const result = runDesign(text.replace('rate: 5/s', 'rate: 700/s'));
+  expect(requestsBetween(result).length).toBeGreaterThan(3_000);
+  expect(statusesOf(result)).toEqual(['held']);
+});
+
 describe('a write', () => {
   test('that has timed out is not retried, and its outcome is unknown', () => {
     const result = balanced('retry on: timeouts, connect timeout: 100ms', PAUSE);
