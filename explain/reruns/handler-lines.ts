@@ -110,7 +110,11 @@ function rowsToLocate(trace: TraceData, steps: readonly Step[]): number[] {
     const rows = trace.changes?.[row] === undefined ? others : changes;
     if (rows.length < MOST_ROWS && isHandled(row)) rows.push(row);
   }
-  const rows = new Set([...steps.map(({ row }) => row).filter(isHandled), ...changes, ...others]);
+  const rows = new Set([
+    ...steps.flatMap(({ row, lastRow = row }) => [row, lastRow]).filter(isHandled),
+    ...changes,
+    ...others,
+  ]);
   return [...rows].sort((a, b) => a - b);
 }
 
@@ -147,6 +151,11 @@ export function sourcesOf(result: RunResult, scenario: Scenario, read: SourceRea
       const write = placeOf(found.writeOf(row, field));
       if (write !== undefined) (writes[row] ??= []).push([String(field), write]);
     }
+  }
+  // A restart has the line that has loaded its state.
+  for (const [boot, row] of Object.entries(trace.loadings ?? {})) {
+    const place = writes[row]?.[0]?.[1];
+    if (place !== undefined) lines[Number(boot)] = lines[row] = place;
   }
   return files.length === 0 ? undefined : { files, lines, writes };
 }

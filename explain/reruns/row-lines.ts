@@ -29,6 +29,8 @@ export class RowLines implements Follower {
   private readonly events: Events;
   /** By time: all rows of the nodes that have a wanted row then. */
   private readonly wanted: ReadonlyMap<number, readonly number[]>;
+  /** By the row that ends a node's loading: the row of its boot. */
+  private readonly boots: ReadonlyMap<number, number>;
   private readonly turns = new Map<number, Turn[]>();
   private readonly sends = new Map<number, Error>();
   /** The nodes that are being watched, each with its current turn. */
@@ -42,6 +44,7 @@ export class RowLines implements Follower {
   private constructor(events: Events, rows: readonly number[]) {
     this.trace = events.trace;
     this.events = events;
+    this.boots = new Map(Object.entries(events.trace.loadings ?? {}).map(([boot, row]) => [row, Number(boot)]));
     const byTime = groupBy(rows, (row) => events.at(row));
     this.wanted = new Map([...byTime].map(([at, some]) => [at, rowsAt(events.trace, at, some)]));
   }
@@ -85,8 +88,13 @@ export class RowLines implements Follower {
 
   /** Returns the top-level fields of the state that the row's event has changed. */
   changedFields(row: number): unknown[] {
-    const changes = this.rowsOfEvent(row).flatMap((one) => this.trace.changes?.[one] ?? []);
-    return [...new Set(changes.map(({ path }) => path[0]))];
+    const fields = this.rowsOfEvent(row).flatMap((one) => this.fieldsOf(one));
+    return [...new Set(fields)];
+  }
+
+  /** The trace has the changes of a row that loads a node's state at the node's boot. */
+  private fieldsOf(row: number): unknown[] {
+    return this.trace.changes?.[this.boots.get(row) ?? row]?.map(({ path }) => path[0]) ?? [];
   }
 
   private turnsOfEvent(row: number): Turn[] {
@@ -168,7 +176,7 @@ export class RowLines implements Follower {
 
   private newTurn({ index, world }: Node): Turn {
     const rows = this.wanted.get(world.now)?.filter((row) => this.trace.node[row - 1] === index) ?? [];
-    const fields = rows.flatMap((row) => this.trace.changes?.[row]?.map(({ path }) => path[0]) ?? []);
+    const fields = rows.flatMap((row) => this.fieldsOf(row));
     return new Turn(new Set(fields), world.trace?.trace.rows ?? 0);
   }
 

@@ -128,7 +128,9 @@ function leftOut(result: RunResult): Markup {
         html`<li class="warning"><strong>Truncated</strong>: ${counted(trace.omitted, 'row')} did not fit.</li>`,
       );
     else if (partly === undefined) items.push(html`<li>Nothing was truncated.</li>`);
-    items.push(html`<li>State changes are not stored in this report. It computes them by replaying the run.</li>`);
+    items.push(
+      html`<li>The report stores the states of your own nodes, and computes those of models by replaying the run.</li>`,
+    );
   }
   return html`<ul>
     ${items}

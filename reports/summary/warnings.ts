@@ -59,6 +59,8 @@ function loadWarnings(result: RunResult): readonly RunWarning[] {
   for (const name of idleOptionalNodes(result)) names.delete(name);
   // The first load that explores sends the requests of the others.
   for (const { load } of result.sessions ?? []) names.delete(load);
+  // Shrinking has removed operations, so the rest need not reach every component.
+  if (result.limited !== undefined) names.clear();
   return [
     ...(result.actorWarnings ?? []),
     ...diagnosticsOf(result).map(({ code, subject, cause, message }): RunWarning => ({

@@ -31,14 +31,17 @@ function* setPatches(before: Set<unknown>, after: Set<unknown>, path: StatePath)
 }
 
 function* listPatches(before: unknown[], after: unknown[], path: StatePath): Generator<StatePatch> {
+  // An item that is appended after an equal one is at the end.
+  let start = 0;
+  while (start < before.length && start < after.length && before[start] === after[start]) start++;
   // Skip the common end, so that removing the head of a queue is one patch.
   let endBefore = before.length;
   let endAfter = after.length;
-  while (endBefore > 0 && endAfter > 0 && before[endBefore - 1] === after[endAfter - 1]) {
+  while (endBefore > start && endAfter > start && before[endBefore - 1] === after[endAfter - 1]) {
     endBefore--;
     endAfter--;
   }
-  for (let i = 0; i < endAfter; i++) {
+  for (let i = start; i < endAfter; i++) {
     if (i >= endBefore) yield { op: 'add', path: [...path, i], value: after[i] };
     else if (before[i] !== after[i]) yield* patchesBetween(before[i], after[i], [...path, i]);
   }

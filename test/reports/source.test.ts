@@ -10,7 +10,17 @@ import { projectSources } from '../../harness/pages/project-sources.ts';
 import { statesAt } from '../../reports/page/engine/states-at.ts';
 import { StateHistory } from '../../reports/views/state-history.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
-import { always, canonicalJson, defineActor, defineScenario, holds, run } from '../../sim/index.ts';
+import {
+  always,
+  asyncNodes,
+  canonicalJson,
+  crash,
+  defineActor,
+  defineScenario,
+  holds,
+  inOwnTurn,
+  run,
+} from '../../sim/index.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { staleRead } from '../support/register-result.ts';
@@ -112,6 +122,33 @@ test('only the code of the project is read', () => {
   });
   for (const name of ['node_modules/tagger/index.js', '.env', 'big.js', 'linked.ts', 'missing.ts'])
     expect([name, read(join(folder, name))]).toEqual([name, undefined]);
+});
+
+test('a restart and its loading have the line that loads the state', async () => {
+  const main = async ({ show, storage, listen }) => {
+    const state = { boots: 0 };
+    show(() => state);
+    state.boots = ((await storage.get('boots')) ?? 0) + 1; // loads
+    listen({ ping() {} });
+    await storage.put('boots', state.boots);
+  };
+  const scenario = defineScenario({
+    name: 'boots',
+    question: 'Why?',
+    duration: '1s',
+    expect: holds(),
+    faults: () => [crash({ node: 'a', at: '100ms', for: '1ms' })],
+    build: ({ world }) => void asyncNodes(world, 'node', ['a'], main),
+    checks: () => [always('first', (view) => view.state('a')?.boots !== 2)],
+  });
+  const read = () => ({ name: 'own.ts', text: readFileSync(new URL(import.meta.url), 'utf8') });
+  await inOwnTurn(() => {
+    const recorded = run(scenario, { record: true });
+    const { steps } = explain(recorded, scenario).result;
+    const { files, lines } = sourcesOf({ ...recorded, steps }, scenario, read);
+    const { row, lastRow } = steps.find(({ kind, at }) => kind === 'event' && at > 100_000);
+    for (const one of [row, lastRow]) expect(files[0].text.split('\n')[lines[one][1] - 1]).toMatch(/loads$/);
+  });
 });
 
 describe('an actor', () => {

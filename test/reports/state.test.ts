@@ -17,6 +17,7 @@ import { StateHistory } from '../../reports/views/state-history.ts';
 import { statesAt, trackOf } from '../../reports/page/engine/states-at.ts';
 import { serve, type Port } from '../../reports/page/engine/serve.ts';
 import type { EngineResponse, EngineRequest, RequestName, Reply } from '../../reports/page/engine/messages.ts';
+import { patchesBetween } from '../../sim/trace/state-patches.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { canonicalJson, reproOf, run, type RunResult, type Scenario, type TraceData } from '../../sim/index.ts';
 
@@ -81,6 +82,10 @@ describe('states reconstructed from patches', () => {
     const trace = { nodes: ['a'], node: [0], initial, patches: { 1: [patch] } };
     const { changes } = statesAt(new StateHistory(trace), trace, { row: 1, since: 0, nodes: ['a'] });
     expect(changes.map(({ path, before, after }) => `${path} ${before} ${after}`)).toEqual(expected);
+  });
+
+  test('an item that is appended after an equal one is at the end', () => {
+    expect([...patchesBetween([7], [7, 7])]).toEqual([{ op: 'add', path: [1], value: 7 }]);
   });
 
   test('a primitive field can be tracked over time', () => {
