@@ -32,6 +32,7 @@ import {
 } from './transaction-table.ts';
 import { readSentence } from '../base/sentences.ts';
 import { OPERATION_ROW, formatRows } from '../storage/row-sentences.ts';
+import { isActive } from './table-state.ts';
 
 /** The options that all transactional stores share. */
 export interface TransactionOptions extends DeadlineOptions {
@@ -141,6 +142,7 @@ export class TransactionExecutor {
   /** Aborts a transaction, even one that is waiting. Does nothing if the transaction has ended. */
   abort(state: TransactionalStoreState, transaction: string, ctx: StoreContext): Record<never, never> {
     const id = numberOf(state, transaction);
+    if (id !== undefined && isCommitting(state, id)) return {};
     // A query that is running keeps its connection until it ends.
     if (id !== undefined && state.connections?.get(id) === false) this.release(state, id, ctx);
     if (id === undefined || !state.sessions.has(id) || !state.table.transactions.has(id)) return {};
@@ -154,7 +156,7 @@ export class TransactionExecutor {
   endIdle(state: TransactionalStoreState, ctx: StoreContext): void {
     const since = ctx.clock.monotonic - this.idleTimeout;
     for (const [id, { at, outcome }] of [...state.sessions]) {
-      if (outcome === undefined || at > since) continue;
+      if (outcome === undefined || at > since || isCommitting(state, id)) continue;
       if (state.table.transactions.has(id)) this.abort(state, `${state.life}/${id}`, ctx);
       state.sessions.delete(id);
       if (state.connections?.get(id) === false) this.release(state, id, ctx);
@@ -215,7 +217,8 @@ export class TransactionExecutor {
       throw this.tooManyConnections(ctx);
     }
     const mark = (isRunning: boolean): void => {
-      if (maxConnections !== undefined)
+      // A late duplicate of a statement takes no connection, because no commit would release it.
+      if (maxConnections !== undefined && !hasCommitted(ctx.state, id))
         ctx.connections.setActive(
           ctx.update((state) => (state.connections ??= new Map()).set(id, isRunning).size),
           maxConnections,
@@ -412,6 +415,15 @@ function isWaiting({ sessions }: TransactionalStoreState, id: number): boolean {
   const session = sessions.get(id);
   return session !== undefined && session.outcome === undefined;
 }
+
+function hasCommitted({ sessions, table }: TransactionalStoreState, id: number): boolean {
+  const record = table.transactions.get(id);
+  return sessions.get(id)?.outcome?.kind === 'done' && (record === undefined || !isActive(record));
+}
+
+/** A commit that waits for the disk or for replicas keeps its connection, even if its client has gone. */
+const isCommitting = (state: TransactionalStoreState, id: number): boolean =>
+  state.connections?.has(id) === true && hasCommitted(state, id);
 
 /**
  * Returns the rows of a session's last statement.
