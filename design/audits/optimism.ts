@@ -4,23 +4,35 @@
  */
 import { FirstValues, sum } from '../../sim/base/collections.ts';
 import { warning, warningFields, type Warning } from '../../sim/base/warning.ts';
-import type { Audit, CallEvent, NodeRef, Rerun, RunView, Verdict } from '../../sim/index.ts';
+import {
+  durationText,
+  type Audit,
+  type CallEvent,
+  type NodeRef,
+  type Rerun,
+  type RunView,
+  type Verdict,
+} from '../../sim/index.ts';
 import { INBOX } from '../components/workers.ts';
+import { CALL_TIMEOUT } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import { Routes } from '../framework/routes.ts';
 import { idempotencyKeyOf } from '../observation/received-calls.ts';
 import type { Design } from '../core/design.ts';
 import { defaultText, givenValue, isSet, valueOf } from '../core/field.ts';
-import { EFFECT_CHECKS, type Optimism } from '../framework/optimism.ts';
+import { EFFECT_CHECKS, SERVICE_CHECKS, type Optimism } from '../framework/optimism.ts';
 import { componentName, refsOf, type Topology } from '../framework/site.ts';
 import { formatParam } from '../language/field-address.ts';
 import { typedComponents } from '../language/topology.ts';
+import { unsetTimeouts, watchTimeouts } from './default-timeouts.ts';
 import { timesText, type Finder } from './finder.ts';
 
 interface Assumption extends Optimism {
   readonly component: string;
   /** The parameter that sets its field. */
   readonly param: string;
+  /** Present for a timeout: the components that it waits for. */
+  readonly peers?: readonly string[];
 }
 
 function defaultsOf(design: Design): readonly Assumption[] {
@@ -33,11 +45,30 @@ function defaultsOf(design: Design): readonly Assumption[] {
   });
 }
 
+/** A longer wait makes requests and jobs late. */
+const TIMING_CHECKS = new RegExp(`${SERVICE_CHECKS.source}|^(queue delay|completion time)\\b`);
+
+function timeoutsOf(design: Design): readonly Assumption[] {
+  const all = new Map(typedComponents(design).map((one) => [one.name, one]));
+  return [...all.values()].flatMap((one) =>
+    unsetTimeouts(one, all).map(({ usual, realistic, ...timeout }) => ({
+      ...timeout,
+      component: one.name,
+      on: durationText(usual),
+      off: durationText(realistic),
+      claim: `gives up on ${timeout.peers.join(' and ')} after ${durationText(usual)}`,
+      checks: TIMING_CHECKS,
+    })),
+  );
+}
+
 /** Returns the optimistic defaults that matter to the checks of a design. */
 const assumptionsOf = (design: Design): readonly Assumption[] =>
-  defaultsOf(design).filter(({ checks }) => design.checks.some(({ name }) => checks.test(name)));
+  [...defaultsOf(design), ...timeoutsOf(design)].filter(({ checks }) =>
+    design.checks.some(({ name }) => checks.test(name)),
+  );
 
-const nodesOf = ({ component }: Assumption, topology: Topology): readonly NodeRef[] =>
+const nodesOf = (component: string, topology: Topology): readonly NodeRef[] =>
   [...topology.components.values()]
     .filter((one) => componentName(one) === component)
     .flatMap(({ name }) => refsOf(topology, name));
@@ -50,12 +81,25 @@ const flagsOf = (all: readonly Assumption[]): string =>
 
 /** Returns what a search, which repeats no runs, must tell its user. */
 export function assumptionNotes(design: Design): readonly string[] {
-  const all = assumptionsOf(design);
+  // The `timeout` of a call is left out, because most designs have many calls without one.
+  const all = assumptionsOf(design).filter(({ field }) => field !== CALL_TIMEOUT);
   return all.length === 0 ? [] : [`by default, ${claimsOf(all)}. To search without that, add \`${flagsOf(all)}\``];
 }
 
 /** Returns a function that counts how often an assumption may have taken effect so far. */
-function watch({ counter }: Assumption, nodes: readonly NodeRef[], view: RunView, counted: CallEvent): () => number {
+function watch(
+  { component, counter, peers }: Assumption,
+  topology: Topology,
+  view: RunView,
+  counted: CallEvent,
+): () => number {
+  const nodes = nodesOf(component, topology);
+  if (peers !== undefined)
+    return watchTimeouts(
+      nodes,
+      peers.flatMap((name) => nodesOf(name, topology)),
+      view,
+    );
   if (counter !== undefined) return () => sum(nodes.map(({ id }) => view.metrics.total(id, counter)));
   const calls = new FirstValues<number>();
   let count = 0;
@@ -83,9 +127,7 @@ export function hiddenDuplicates(design: Design, topology: Topology, view: RunVi
     const effects = routes.endpoints
       .flatMap((endpoint) => [...routes.destinationsOf([components.get(one.component) as Component, endpoint])])
       .filter((name) => components.has(name) && isExposed(components.get(name) as Component));
-    return effects.length === 0
-      ? []
-      : { ...one, effects, repeats: watch(one, nodesOf(one, topology), view, 'replied') };
+    return effects.length === 0 ? [] : { ...one, effects, repeats: watch(one, topology, view, 'replied') };
   });
   return (verdicts) => {
     const checked = verdicts.flatMap(({ type = '', components: names = [] }) =>
@@ -117,6 +159,27 @@ function hiddenBy(assumptions: readonly Assumption[], held: readonly Verdict[], 
   });
 }
 
+/** Names the first timeout that decides a check by itself, or else all that have expired. */
+function hiddenByTimeouts(expired: readonly Assumption[], held: readonly Verdict[], rerun: Rerun): readonly Warning[] {
+  const together = expired.length === 0 ? [] : hiddenBy(expired, held, rerun);
+  if (together.length === 0 || expired.length === 1) return together;
+  const alone = expired.flatMap((one) => hiddenBy([one], held, rerun));
+  return together.map((joint) => alone.find(({ subject }) => subject === joint.subject) ?? joint);
+}
+
+function hiddenByOthers(
+  used: readonly Assumption[],
+  all: readonly Assumption[],
+  held: readonly Verdict[],
+  rerun: Rerun,
+): readonly Warning[] {
+  if (used.length === 0) return [];
+  const warnings = hiddenBy(used, held, rerun);
+  // A duplicate that a queue has dropped would have been dropped again further on.
+  const behind = all.filter((one) => used.some(({ checks }) => checks === one.checks));
+  return warnings.length > 0 || behind.length === used.length ? warnings : hiddenBy(behind, held, rerun);
+}
+
 function warningsOf(
   all: readonly Assumption[],
   isUsed: (one: Assumption) => boolean,
@@ -125,18 +188,16 @@ function warningsOf(
 ): readonly Warning[] {
   const held = verdicts.filter(({ status }) => status === 'held');
   const used = all.filter((one) => held.some(({ type = '' }) => one.checks.test(type)) && isUsed(one));
-  if (used.length === 0) return [];
-  const warnings = hiddenBy(used, held, rerun);
-  // A duplicate that a queue has dropped would have been dropped again further on.
-  const behind = all.filter((one) => used.some(({ checks }) => checks === one.checks));
-  return warnings.length > 0 || behind.length === used.length ? warnings : hiddenBy(behind, held, rerun);
+  const timeouts = used.filter(({ peers }) => peers !== undefined);
+  const others = used.filter(({ peers }) => peers === undefined);
+  return [...hiddenByOthers(others, all, held, rerun), ...hiddenByTimeouts(timeouts, held, rerun)];
 }
 
 export function optimismAudit(design: Design, topology: Topology): Audit {
   const all = assumptionsOf(design);
   return {
     begin(view) {
-      const watched = new Map(all.map((one) => [one, watch(one, nodesOf(one, topology), view, 'arrived')]));
+      const watched = new Map(all.map((one) => [one, watch(one, topology, view, 'arrived')]));
       const isUsed = (one: Assumption): boolean => watched.get(one)?.() !== 0;
       return (verdicts, rerun) => warningFields(warningsOf(all, isUsed, verdicts, rerun));
     },

@@ -12,7 +12,7 @@ import { writeBehind, type WriteBehindOptions } from '../../models/cache/write-b
 import { requestCalls } from '../../models/server/request-calls.ts';
 import type { Micros } from '../../sim/index.ts';
 import type { ComponentDesign } from '../core/design.ts';
-import { field, isSet, valueOf, type Field } from '../core/field.ts';
+import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { isBuiltWith } from '../core/legacy.ts';
 import { LIMITS, MAX_DURATION, upTo } from '../core/limits.ts';
 import { ABSENT, noLimit } from '../core/special-values.ts';
@@ -97,6 +97,13 @@ const LEASES = field(
   yesOrNo,
   'Whether a loaded value is rejected if its key was written during the load. This prevents a stale refill with cache-aside.',
   { default: 'no' },
+);
+
+const LOCK_TIMEOUT = field(
+  'lock timeout',
+  period,
+  'The time after which a lease or the lock of `single flight` expires, as when its holder has crashed. Each other caller waits for at most 1s.',
+  { default: '10s', limit: MAX_DURATION },
 );
 
 function tokensOf(cache: Component): NonNullable<CacheServerOptions<never>['tokens']> {
@@ -192,6 +199,7 @@ const COMMON: Omit<ComponentType, 'build'> = {
     WORKING_SET,
     SINGLE_FLIGHT,
     LEASES,
+    LOCK_TIMEOUT,
     CACHE_SHARDING,
     CACHE_VIRTUAL_NODES,
     FLUSH_INTERVAL,
@@ -224,6 +232,11 @@ const readThroughProblems = (cache: Component, design: Validation): readonly Inc
     isSet(cache, LEASES),
     pathTo(cache, LEASES),
     'a cache that calls its store always discards a load that a write overlaps; remove it',
+  ),
+  ...noEffectIf(
+    isSet(cache, LOCK_TIMEOUT),
+    pathTo(cache, LOCK_TIMEOUT),
+    'a cache that calls its store gives its callers no locks; set the `timeout` of that call',
   ),
   ...problemIf(
     design.valuesOf(cache, WRITE_POLICY).includes('cache aside'),
@@ -320,6 +333,11 @@ export const CACHE: ComponentType = {
       '`working set` applies only to a cache with a `hit rate`; set one, or use the `keys` of the clients',
     ),
     ...ringWarnings(component, design),
+    ...noEffectIf(
+      isSet(component, LOCK_TIMEOUT) && tokensOf(component) === 'none',
+      pathTo(component, LOCK_TIMEOUT),
+      'the cache has no locks; set `single flight` or `leases`',
+    ),
     ...listedCacheProblems(component, design),
   ],
   isCache: true,
@@ -332,6 +350,7 @@ export const CACHE: ComponentType = {
       actor: use.cacheServer({
         ...tableOptions(component, site),
         tokens: tokensOf(component),
+        ...defined({ tokenFor: givenValue(component, LOCK_TIMEOUT) }),
         ...expiryOptions(component),
         ...(expires(component) ? clockOptionOf(component) : {}),
         ...hitRateOptions(component, site, index),

@@ -22,7 +22,15 @@ import { term } from '../core/terms.ts';
 import { count, distribution, period } from '../core/value-types.ts';
 import { hasExpectedRejections } from '../framework/expected-rejections.ts';
 import { hashesUsers } from '../framework/backend-choice.ts';
-import { CALL_CACHE, CLIENT_CALL_OPTIONS, clientCallOptions, onlyCall, routingTo } from '../framework/calls.ts';
+import {
+  CALL_CACHE,
+  CALL_TIMEOUT,
+  CLIENT_CALL_OPTIONS,
+  clientCallOptions,
+  onlyCall,
+  RETRIES,
+  routingTo,
+} from '../framework/calls.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
 import { rateOption, requestCounter } from '../framework/load-profile.ts';
 import { priorityWarnings } from '../framework/priorities.ts';
@@ -113,6 +121,8 @@ export const CLIENTS: ComponentType = {
       'clients start at 1s, so they would send nothing; use a later time',
     ),
   ],
+  // Without a retry, the timeout is only the patience of the users.
+  callTimeout: (_clients, _callee, call) => (valueOf(call, RETRIES) > 0 ? CALL_TIMEOUT.fallback : undefined),
   build(component, site) {
     const use = site.use({ client, requestMix });
     const call = onlyCall(component);

@@ -12,7 +12,7 @@ import {
   weightedRouting,
 } from '../../models/dns/routing-policies.ts';
 import type { Design } from '../core/design.ts';
-import { field, isSet, valueOf } from '../core/field.ts';
+import { field, givenValue, isSet, valueOf } from '../core/field.ts';
 import { upTo, TICKS } from '../core/limits.ts';
 import { either, record, valueAs, yesForDefaults } from '../core/record-types.ts';
 import { shares } from '../core/shares.ts';
@@ -119,6 +119,13 @@ const HEALTH_CHECK = field(
   { absent: 'none', synonyms: ['health checks', 'healthcheck'] },
 );
 
+const QUERY_TIMEOUT = field(
+  'query timeout',
+  period,
+  'The maximum time for which a resolver waits for the name servers. The request then fails, or uses a stale answer.',
+  { default: '1s' },
+);
+
 const QUIET = field('after', duration, 'The time for which it must stay healthy first.', { default: '0' });
 const OVER = field('over', duration, 'The time over which it then regains its traffic.', { default: '0' });
 const MAX_LAG = field(
@@ -139,7 +146,18 @@ export const DNS: ComponentType = {
   ...term('dns', { key: 'dns name', synonyms: ['route 53', 'route53', 'global load balancer', 'gslb'] }),
   description:
     'A DNS name for the components that it calls. Clients cache its answers and call those components directly. Traffic leaves a failed address within `failure threshold` × `every` + `timeout` + `ttl`.',
-  fields: [NAME_SERVERS, POLICY, WEIGHTS, TTL, HEALTH_CHECK, FAIL_BACK, RESOLVERS, IGNORE_TTL, SERVE_STALE],
+  fields: [
+    NAME_SERVERS,
+    POLICY,
+    WEIGHTS,
+    TTL,
+    HEALTH_CHECK,
+    FAIL_BACK,
+    RESOLVERS,
+    IGNORE_TTL,
+    SERVE_STALE,
+    QUERY_TIMEOUT,
+  ],
   calls: { count: 'at least one', options: [] },
   picksOneCallee: true,
   rejectCaller: ({ type }, { name }) =>
@@ -165,7 +183,11 @@ export const DNS: ComponentType = {
       name: dns.name,
       servers: refsOf(site, dns.name),
       resolvers: valueOf(dns, RESOLVERS),
-      ...defined({ region: site.location?.region, staleFor: valueOf(dns, SERVE_STALE) || undefined }),
+      ...defined({
+        region: site.location?.region,
+        staleFor: valueOf(dns, SERVE_STALE) || undefined,
+        timeout: givenValue(dns, QUERY_TIMEOUT),
+      }),
       ...(ignoring && {
         minTtl: valueOf({ values: ignoring }, IGNORED_FOR),
         minTtlShare: valueOf({ values: ignoring }, IGNORING_SHARE),

@@ -1,11 +1,18 @@
 /** The `event handler` component. */
 import { reactor } from '../../models/event-sourcing/reactor.ts';
-import { field, valueOf } from '../core/field.ts';
+import { field, givenValue, valueOf } from '../core/field.ts';
 import { ABSENT } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { anyText, oneOf } from '../core/value-types.ts';
 import { CALL_OPTIONS, downstreamCalls } from '../framework/calls.ts';
-import { concurrencyField, CORES, cpuOf, serviceTimeField, sourceField } from '../framework/standard-fields.ts';
+import {
+  concurrencyField,
+  CORES,
+  cpuOf,
+  serviceTimeField,
+  SOURCE_TIMEOUT,
+  sourceField,
+} from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import type { Hop, Routes } from '../framework/routes.ts';
 import { asNode, defined, refOf } from '../framework/site.ts';
@@ -47,7 +54,7 @@ export const subscribersOf = (routes: Routes, store: string, type: string | unde
 export const EVENT_HANDLER: ComponentType = {
   ...term('event handler', { key: 'reactor' }),
   description: 'Subscribes to an event store and makes its calls for each event of one type.',
-  fields: [SOURCE, EVENT_TYPE, EMITS, CHECKPOINT, CONCURRENCY, EVENT_TIME, CORES],
+  fields: [SOURCE, SOURCE_TIMEOUT, EVENT_TYPE, EMITS, CHECKPOINT, CONCURRENCY, EVENT_TIME, CORES],
   calls: { options: CALL_OPTIONS },
   notCallable: 'call the event store that it subscribes to',
   consumes: SOURCE,
@@ -86,6 +93,7 @@ export const EVENT_HANDLER: ComponentType = {
         reactions: { [valueOf(component, EVENT_TYPE)]: reaction },
         checkpoint: valueOf(component, CHECKPOINT),
         concurrency: valueOf(component, CONCURRENCY),
+        ...defined({ timeout: givenValue(component, SOURCE_TIMEOUT) }),
       }),
     });
   },

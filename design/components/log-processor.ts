@@ -32,7 +32,11 @@ import type { ProcessorBacklog, Topic } from '../ledger/backlog.ts';
 import {
   AUTO_COMMIT,
   COMMIT,
+  commitOf,
+  FETCH_TIMEOUT,
   HEARTBEAT,
+  KAFKA,
+  KAFKA_REQUEST_TIMEOUT,
   MAX_POLL_INTERVAL,
   MAX_POLL_RECORDS,
   PARTITIONS,
@@ -40,6 +44,7 @@ import {
 } from '../framework/log-fields.ts';
 import { PARTITIONED_LOG, topicOf } from './partitioned-log.ts';
 import { QUEUE } from './queue.ts';
+import { clientTimeout } from '../framework/default-timeouts.ts';
 
 const SOURCE = sourceField('The partitioned log to consume.', 'partitioned log');
 const MEMBERS = instancesField('The number of members of the consumer group.', { max: 1_000 });
@@ -82,13 +87,6 @@ const topicIn = (log: Component, topology: Topology): Topic => ({
   partitions: topicOf(log),
 });
 
-function commitOf(processor: Component): NonNullable<typeof COMMIT.fallback> {
-  if (isSet(processor, COMMIT)) return valueOf(processor, COMMIT);
-  if (isSet(processor, AUTO_COMMIT)) return 'auto';
-  if (processor.calls.length === 0) return 'together';
-  return processor.defaults?.[AUTO_COMMIT.key] === undefined ? 'after' : 'auto';
-}
-
 function memberOptions(processor: Component, topology: Topology): Partial<LogProcessorOptions> {
   const sessionTimeout = valueOf(processor, SESSION);
   const deadLetters = deadLetterQueueOf(processor);
@@ -97,6 +95,7 @@ function memberOptions(processor: Component, topology: Topology): Partial<LogPro
     sessionTimeout,
     heartbeatEvery:
       givenValue(processor, HEARTBEAT) ?? Math.min(valueOf(processor, HEARTBEAT), Math.floor(sessionTimeout / 3)),
+    fetchTimeout: givenValue(processor, FETCH_TIMEOUT),
     maxPoll: valueOf(processor, MAX_POLL_RECORDS),
     maxPollInterval: valueOf(processor, MAX_POLL_INTERVAL),
     commitEvery: commitOf(processor) === 'auto' ? valueOf(processor, AUTO_COMMIT) : undefined,
@@ -206,6 +205,7 @@ export const LOG_PROCESSOR: ComponentType = {
     HEARTBEAT,
     MAX_POLL_INTERVAL,
     MAX_POLL_RECORDS,
+    FETCH_TIMEOUT,
     POISON,
     MAX_ATTEMPTS,
     DEAD_LETTERS,
@@ -252,6 +252,10 @@ export const LOG_PROCESSOR: ComponentType = {
       ...overloadAdviceOf(component, log),
     };
   },
+  defaultTimeout: (processor, all) =>
+    all.get(valueOf(processor, SOURCE))?.preset === KAFKA.name
+      ? clientTimeout(FETCH_TIMEOUT, [`${valueOf(processor, SOURCE)}.brokers`], KAFKA_REQUEST_TIMEOUT)
+      : undefined,
   build(component, site, index) {
     const log = logOf(component, site);
     const hasCalls = component.calls.length > 0;

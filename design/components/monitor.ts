@@ -5,7 +5,7 @@ import { monitor, type AlertProtocol } from '../../models/monitoring/monitor.ts'
 import { field, valueOf } from '../core/field.ts';
 import { ABSENT, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
-import { every, within } from '../core/value-types.ts';
+import { every, period, within } from '../core/value-types.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf, refsOf } from '../framework/site.ts';
 import { releasesWatchedBy } from './release.ts';
@@ -15,6 +15,9 @@ const PROBE_INTERVAL = field('probe interval', every, 'The time between two prob
   key: 'probes',
   synonyms: ['interval'],
   ticks: 'per callee',
+});
+const TIMEOUT = field('timeout', period, 'The time after which a probe without a response has failed.', {
+  absent: 'the `probe interval`',
 });
 const REPAIR_TIME = field(
   'repair time',
@@ -31,7 +34,7 @@ export const MONITOR: ComponentType = {
   ...term('monitor'),
   description:
     'Probes the components that it calls with reads, as a user would. It raises an alert when more than half of the probes in three intervals fail.',
-  fields: [PROBE_INTERVAL, REPAIR_TIME],
+  fields: [PROBE_INTERVAL, TIMEOUT, REPAIR_TIME],
   calls: { count: 'at least one', options: [], routesToShards: true },
   notCallable: 'a monitor only sends probes',
   repairTime(component) {
@@ -47,7 +50,7 @@ export const MONITOR: ComponentType = {
         targets: component.calls.flatMap(({ to }) => refsOf<ComponentProtocol>(site, to)),
         alerts: [use.failingAlert({ name: 'down', share: 0.5, over: interval * 3 })],
         every: interval,
-        timeout: interval,
+        timeout: valueOf(component, TIMEOUT) ?? interval,
         ...(releases.length === 0 ? {} : { notify: releases }),
       }),
     });

@@ -10,6 +10,7 @@ import type { Component, ComponentType } from '../framework/component-type.ts';
 import { replicationModes } from '../framework/replication.ts';
 import { asNode, calleeName, componentsOfType, refOf, refOrRefs, refsOf, type Site } from '../framework/site.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { clientTimeout } from '../framework/default-timeouts.ts';
 
 const MODE = field(
   'mode',
@@ -56,6 +57,11 @@ export const OUTBOX_RELAY: ComponentType = {
     ...design.missingCallee(component, 'queue', 'which receives the events'),
     ...changeFeedProblems(component, design),
   ],
+  defaultTimeout: ({ calls }) =>
+    clientTimeout(
+      TIMEOUT,
+      calls.map(({ to }) => to),
+    ),
   build: (component, site) =>
     asNode({
       actor: site.use({ outboxRelay }).outboxRelay({

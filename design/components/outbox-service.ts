@@ -17,6 +17,7 @@ import {
   type Topology,
 } from '../framework/site.ts';
 import { CALLS, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { clientTimeout } from '../framework/default-timeouts.ts';
 
 const PUBLISH = field(
   'publish',
@@ -84,6 +85,11 @@ export const OUTBOX_SERVICE: ComponentType = {
     ];
     return missing.length > 0 || !design.knowsCalleesOf(component) ? missing : missingRelay(component, design);
   },
+  defaultTimeout: ({ calls }) =>
+    clientTimeout(
+      TIMEOUT,
+      calls.map(({ to }) => to),
+    ),
   build(component, site) {
     const publish = PUBLISH_MODES[valueOf(component, PUBLISH)];
     return asNode({

@@ -6,7 +6,7 @@ import { logBroker, type LogBrokerOptions } from '../../models/log/log-broker.ts
 import { logController } from '../../models/log/log-controller.ts';
 import { logPublisher } from '../../models/log/log-publisher.ts';
 import { transactionCoordinator } from '../../models/log/transaction-coordinator.ts';
-import { noEffectIf, pathTo, problemIf, type Inconsistency } from '../framework/validation.ts';
+import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { loggedMessages } from '../observation/state-readers.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
 import { isBuiltWith } from '../core/legacy.ts';
@@ -22,19 +22,24 @@ import {
   ACKS,
   BROKER_SESSION,
   BROKERS,
+  commitOf,
   DEDUPLICATION,
   DELIVERY_TIMEOUT,
   FLUSH_INTERVAL,
   KAFKA,
+  KAFKA_REQUEST_TIMEOUT,
   MAX_POLL_RECORDS,
   MIN_IN_SYNC,
   PARTITIONS,
   PRODUCER_RETRIES,
   REPLICA_LAG,
   REPLICATION_FACTOR,
+  REQUEST_TIMEOUT,
+  TRANSACTION_TIMEOUT,
   UNCLEAN_ELECTION,
 } from '../framework/log-fields.ts';
 import { holdsOnlyDeadLetters } from './queue.ts';
+import { clientTimeout } from '../framework/default-timeouts.ts';
 
 /** Returns the partitions of the topic that is named after a log, or after a processor for its output. */
 export const topicOf = (component: Component): readonly string[] =>
@@ -81,7 +86,7 @@ function racksOf(log: Component): readonly string[] | undefined {
   return !isBuiltWith(log, 'logController') || new Set(racks).size === 1 ? undefined : racks;
 }
 
-function validate(log: Component): readonly Inconsistency[] {
+function validate(log: Component, { components }: Validation): readonly Inconsistency[] {
   const replicas = replicaCount(log);
   const acks = valueOf(log, ACKS);
   const minInSync = givenValue(log, MIN_IN_SYNC) ?? 1;
@@ -100,8 +105,19 @@ function validate(log: Component): readonly Inconsistency[] {
     ...(isSet(log, MIN_IN_SYNC) && acks !== 'all'
       ? [{ path: pathTo(log, MIN_IN_SYNC), message: unprotected, isWarning: true } as const]
       : []),
+    ...problemIf(
+      isSet(log, REQUEST_TIMEOUT) && valueOf(log, REQUEST_TIMEOUT) >= valueOf(log, DELIVERY_TIMEOUT),
+      pathTo(log, REQUEST_TIMEOUT),
+      'the producer would give up before it looks for another leader; lower it, or raise `delivery timeout`',
+    ),
     ...[DELIVERY_TIMEOUT, PRODUCER_RETRIES].flatMap((one) =>
       noEffectIf(isSet(log, one) && acks === 'none', pathTo(log, one), 'the producer sees no failure; raise `acks`'),
+    ),
+    ...noEffectIf(
+      isSet(log, TRANSACTION_TIMEOUT) &&
+        ![...components.values()].some((one) => consumedBy(one) === log.name && commitOf(one) === 'together'),
+      pathTo(log, TRANSACTION_TIMEOUT),
+      'no consumer uses transactions; set `commit: transactional` on one',
     ),
     ...[REPLICA_LAG, UNCLEAN_ELECTION].flatMap((one) =>
       noEffectIf(
@@ -129,7 +145,9 @@ export const PARTITIONED_LOG: ComponentType = {
     REPLICA_LAG,
     UNCLEAN_ELECTION,
     DELIVERY_TIMEOUT,
+    REQUEST_TIMEOUT,
     PRODUCER_RETRIES,
+    TRANSACTION_TIMEOUT,
   ],
   presets: [KAFKA],
   validate,
@@ -157,6 +175,10 @@ export const PARTITIONED_LOG: ComponentType = {
     },
   },
   optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
+  defaultTimeout: (log) =>
+    valueOf(log, DELIVERY_TIMEOUT) > KAFKA_REQUEST_TIMEOUT
+      ? clientTimeout(REQUEST_TIMEOUT, [`${log.name}.brokers`], KAFKA_REQUEST_TIMEOUT)
+      : undefined,
   // As in Kafka, a producer pipelines its batches over one connection to each broker, which keeps them in order.
   multiplexes: ({ name }) => [`${name}.brokers`],
   build: (log, site) =>
@@ -165,7 +187,7 @@ export const PARTITIONED_LOG: ComponentType = {
         site.use({ logPublisher }).logPublisher({
           brokers: refsOf(site, `${log.name}.brokers`),
           partitions: topicOf(log),
-          ...defined({ acks: givenValue(log, ACKS) }),
+          ...defined({ acks: givenValue(log, ACKS), requestTimeout: givenValue(log, REQUEST_TIMEOUT) }),
           deliveryTimeout: valueOf(log, DELIVERY_TIMEOUT),
           ...(isBuiltWith(log, 'logController') && { retries: valueOf(log, PRODUCER_RETRIES) ?? Infinity }),
         }),
@@ -206,11 +228,12 @@ export const PARTITIONED_LOG: ComponentType = {
         }),
     },
     transactions: {
-      build: ({ name }, site) =>
+      build: (log, site) =>
         asNode({
           actor: site.use({ transactionCoordinator }).transactionCoordinator({
-            brokers: refsOf(site, `${name}.brokers`),
-            groups: refOf(site, `${name}.groups`),
+            brokers: refsOf(site, `${log.name}.brokers`),
+            groups: refOf(site, `${log.name}.groups`),
+            ...defined({ timeout: givenValue(log, TRANSACTION_TIMEOUT) }),
           }),
         }),
     },

@@ -2,14 +2,14 @@
 import { latestValues } from '../../models/event-sourcing/latest-values.ts';
 import { ASKED } from '../../models/event-sourcing/stored-event.ts';
 import { projectedEvents } from '../observation/state-readers.ts';
-import { field, valueOf } from '../core/field.ts';
+import { field, givenValue, valueOf } from '../core/field.ts';
 import { MAX_DURATION } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
 import { duration, oneOf } from '../core/value-types.ts';
-import { serviceTimeField, sourceField } from '../framework/standard-fields.ts';
+import { serviceTimeField, SOURCE_TIMEOUT, sourceField } from '../framework/standard-fields.ts';
 import { linearizabilityCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
-import { asNode, refOf } from '../framework/site.ts';
+import { asNode, defined, refOf } from '../framework/site.ts';
 
 const SOURCE = sourceField('The event store that the projection is built from.', 'event store');
 const GAPS = field(
@@ -28,7 +28,7 @@ const LAG = field('lag', duration, 'The least time from an event to its applicat
 export const PROJECTION: ComponentType = {
   ...term('projection', { synonyms: ['read model'] }),
   description: 'A CQRS read model that serves the latest value of each key in an event store. It rejects writes.',
-  fields: [SOURCE, GAPS, EVENT_TIME, LAG],
+  fields: [SOURCE, SOURCE_TIMEOUT, GAPS, EVENT_TIME, LAG],
   consumes: SOURCE,
   lag: (component, topology) => ({ from: [refOf(topology, valueOf(component, SOURCE))] }),
   holding(subject) {
@@ -60,6 +60,7 @@ export const PROJECTION: ComponentType = {
         store: refOf(site, valueOf(component, SOURCE)),
         gaps: valueOf(component, GAPS),
         serviceTime: valueOf(component, EVENT_TIME),
+        ...defined({ timeout: givenValue(component, SOURCE_TIMEOUT) }),
         ...(valueOf(component, LAG) > 0 && { lag: valueOf(component, LAG) }),
       }),
     }),

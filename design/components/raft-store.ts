@@ -1,7 +1,7 @@
 /** The `raft store` component. */
 import { raft } from '../../models/raft/raft.ts';
 import { durationText, ms, type Micros } from '../../sim/index.ts';
-import { field, isSet, valueOf, type Field } from '../core/field.ts';
+import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { isBuiltWith } from '../core/legacy.ts';
 import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
@@ -32,6 +32,12 @@ const MEMBERS: Field<number> = {
   synonyms: ['replicas', 'nodes', 'members'],
 };
 
+const REQUEST_TIMEOUT = field(
+  'request timeout',
+  period,
+  'The time for which a node waits for a majority, or for the leader to which it has forwarded a request. The request then fails.',
+  { default: '1s' },
+);
 const ELECTION_TIMEOUT = field(
   'election timeout',
   period,
@@ -88,7 +94,7 @@ export const RAFT_STORE: ComponentType = {
   ...term('raft store', { key: 'consensus kv store', synonyms: ['raft', 'etcd'] }),
   description:
     'A linearizable key-value store on Raft, like etcd. Its nodes elect a leader and forward requests to it, and a minority serves nothing.',
-  fields: [MEMBERS, SHARDS, SHARDING, ELECTION_TIMEOUT, HEARTBEAT, OPERATION_TIME, CORES],
+  fields: [MEMBERS, SHARDS, SHARDING, ELECTION_TIMEOUT, HEARTBEAT, REQUEST_TIMEOUT, OPERATION_TIME, CORES],
   presets: [ETCD],
   storesValues: true,
   isolatesUpdates: () => false,
@@ -117,7 +123,7 @@ export const RAFT_STORE: ComponentType = {
         ...(startsLate && { firstCandidate: refOf(site, store.name).id }),
         // The ledger reads the whole log.
         snapshotEvery: Infinity,
-        ...defined({ serviceTime: valueOf(store, OPERATION_TIME) }),
+        ...defined({ serviceTime: valueOf(store, OPERATION_TIME), maxWait: givenValue(store, REQUEST_TIMEOUT) }),
       }),
     });
   },

@@ -18,9 +18,9 @@ import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts'
 import { isBuiltWith } from '../core/legacy.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { highestLimit, limitKeywords, limitText, steppedLimit } from '../core/rate-limits.ts';
-import { ABSENT, none } from '../core/special-values.ts';
+import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
-import { count, oneOf, type RateLimit } from '../core/value-types.ts';
+import { count, oneOf, period, type RateLimit } from '../core/value-types.ts';
 import { ACTION_AT, actionsOn, NEW_LIMIT, SET_LIMIT, type ActionHandler } from '../framework/actions.ts';
 import { CALL_ENDPOINT } from '../framework/call-fields.ts';
 import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
@@ -32,6 +32,7 @@ import { REPLICAS, roundTripOf } from '../framework/replication.ts';
 import { asNode, defined, refOrRefs, refsOf, type Site, type Topology } from '../framework/site.ts';
 import { CLOCK, clockOptionOf, INSTANCES } from '../framework/standard-fields.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { REDIS_TIMEOUT } from '../framework/default-timeouts.ts';
 
 export const RATE = field(
   'rate',
@@ -96,6 +97,13 @@ const STORE_INSTANCES = field(
   { absent: 'one in each zone and region of the limiter', limit: upTo(MAX_STORE_NODES) },
 );
 
+const USUAL_STORE_TIMEOUT = ms(50);
+
+const STORE_TIMEOUT = field('store timeout', period, 'The maximum time to wait for each node of the shared store.', {
+  absent: '50ms, plus a round trip between its regions',
+  keywords: noLimit(FOREVER),
+});
+
 const ON_FAILURE = field(
   'on failure',
   oneOf(
@@ -103,7 +111,7 @@ const ON_FAILURE = field(
     term('fail open', { synonyms: ['open'] }),
     term('local counters', { synonyms: ['local'] }),
   ),
-  'Whether requests are rejected, admitted, or counted by each instance alone if no node of the shared store responds within 50ms.',
+  'Whether requests are rejected, admitted, or counted by each instance alone if no node of the shared store responds within `store timeout`.',
   { default: 'fail closed', synonyms: ['fail'] },
 );
 
@@ -210,10 +218,12 @@ const validate = (gate: Component, design: Validation): readonly Inconsistency[]
     pathTo(gate, ROUNDING),
     'this algorithm makes no estimate; set `algorithm: sliding window counter`',
   ),
-  ...noEffectIf(
-    isSet(gate, STORE_INSTANCES) && !design.valuesOf(gate, COUNTERS).includes('shared'),
-    pathTo(gate, STORE_INSTANCES),
-    'local counters have no store; set `counters: shared`',
+  ...[STORE_INSTANCES, STORE_TIMEOUT].flatMap((one) =>
+    noEffectIf(
+      isSet(gate, one) && !design.valuesOf(gate, COUNTERS).includes('shared'),
+      pathTo(gate, one),
+      'local counters have no store; set `counters: shared`',
+    ),
   ),
   ...problemIf(
     isSet(gate, BURST) && !isBucket(gate) && !design.valuesOf(gate, ALGORITHM).some((name) => name.endsWith('bucket')),
@@ -242,9 +252,26 @@ const setLimit: ActionHandler = {
 export const RATE_LIMITER: ComponentType = {
   ...term('rate limiter', { key: 'limiter' }),
   description: 'Forwards requests to one component, and rejects those that exceed its rate.',
-  fields: [RATE, ALGORITHM, BURST, ROUNDING, PER, INSTANCES, COUNTERS, STORE_INSTANCES, ON_FAILURE, LIMIT_CLOCK],
+  fields: [
+    RATE,
+    ALGORITHM,
+    BURST,
+    ROUNDING,
+    PER,
+    INSTANCES,
+    COUNTERS,
+    STORE_INSTANCES,
+    STORE_TIMEOUT,
+    ON_FAILURE,
+    LIMIT_CLOCK,
+  ],
   validate,
   checks: { 'rate limit': { build: limitCheck } },
+  defaultTimeout: (gate) =>
+    isShared(gate)
+      ? { field: STORE_TIMEOUT, usual: USUAL_STORE_TIMEOUT, realistic: REDIS_TIMEOUT, peers: [`${gate.name}.store`] }
+      : undefined,
+  callTimeout: (_gate, callee) => (isSet(callee, REPLICAS) ? CALL_TIMEOUT.fallback : undefined),
   companions: {
     store: {
       isPresent: isShared,
@@ -298,7 +325,7 @@ export const RATE_LIMITER: ComponentType = {
         ...common,
         store: refOrRefs(site, `${component.name}.store`),
         counting: use.scripted(),
-        storeTimeout: roundTripOf(component, site) + ms(50),
+        storeTimeout: valueOf(component, STORE_TIMEOUT) ?? roundTripOf(component, site) + USUAL_STORE_TIMEOUT,
         onStoreFailure: onFailure === 'local counters' ? policyOf(component, site) : mode,
       }),
     });

@@ -4,11 +4,12 @@ import { replicatedDatabase } from '../../models/isolation/replicated-database.t
 import { transactionalStore } from '../../models/isolation/transactional-store.ts';
 import { REPLICA_CHECKS } from '../framework/replica-checks.ts';
 import { storedRows } from '../observation/state-readers.ts';
-import { field, isSet, valueOf, type Field } from '../core/field.ts';
+import type { Values } from '../core/design.ts';
+import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { isBuiltWith } from '../core/legacy.ts';
 import { namedRecords, record } from '../core/record-types.ts';
 import { term } from '../core/terms.ts';
-import { count, oneOf, type ValueType } from '../core/value-types.ts';
+import { count, oneOf, period, type ValueType } from '../core/value-types.ts';
 import {
   coresField,
   cpuOf,
@@ -27,6 +28,7 @@ import {
   REPLICATION,
   replicationOptions,
   replicationProblems,
+  REQUEST_TIMEOUT,
   SEMI_SYNC_TIMEOUT,
 } from '../framework/replication.ts';
 import { retryHandlingOf, STORE_DEDUPLICATION, storeOptimism, withDeduplication } from '../framework/optimism.ts';
@@ -35,6 +37,7 @@ import { asNode, defined } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
 import { ENDPOINTS, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { needsChangeFeed } from './outbox-relay.ts';
+import { FOREVER, noLimit } from '../core/special-values.ts';
 
 /** More connections than any run opens. */
 const UNLIMITED = 1_000_000_000;
@@ -70,6 +73,13 @@ const MAX_CONNECTIONS = field(
   { default: '100', key: 'connections' },
 );
 
+const IDLE_TRANSACTION_TIMEOUT = field(
+  'idle transaction timeout',
+  period,
+  'A transaction whose client is silent is aborted after one to two times this time. Until then, it keeps its locks and its connection.',
+  { default: '5s', synonyms: ['idle in transaction session timeout'], keywords: noLimit(FOREVER) },
+);
+
 const FAILOVER_DIFFERENCE =
   'An operator promotes a replica after `failover`. The product needs a separate tool for that.';
 
@@ -80,11 +90,13 @@ const POSTGRES: Preset = {
   source: 'https://www.postgresql.org/docs/17/warm-standby.html#SYNCHRONOUS-REPLICATION',
   values: [{ field: MAX_CONNECTIONS, text: '100', setting: 'max_connections' }],
   differences: [
-    'A synchronous commit blocks while its standby is down. With a time for `failover`, a `failover policy` or `strict`, a failover manager such as Patroni is assumed instead.',
+    'A synchronous commit blocks while its standby is down, and keeps its connection. With a time for `failover`, a `failover policy`, a `replica timeout` or `strict`, a failover manager such as Patroni is assumed instead.',
     'Reads see a blocked commit. A promoted or restarted primary waits only for the standbys that have connected to it.',
     FAILOVER_DIFFERENCE,
   ],
 };
+
+const NO_SYNC_MODE = 'The product has no `sync` mode, so `sync` means `semi-sync`, with a warning.';
 
 const MYSQL: Preset = {
   name: 'mysql',
@@ -96,6 +108,7 @@ const MYSQL: Preset = {
   ],
   differences: [
     'Reads see a commit while it waits for a `semi-sync` replica, as with the wait point AFTER_COMMIT.',
+    NO_SYNC_MODE,
     FAILOVER_DIFFERENCE,
     "Isolation levels and their default are PostgreSQL's, except that `repeatable read` allows lost updates, as in InnoDB.",
   ],
@@ -110,6 +123,7 @@ const MARIADB: Preset = {
     { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_master_timeout', isSince08: true },
   ],
   differences: [
+    NO_SYNC_MODE,
     FAILOVER_DIFFERENCE,
     "Isolation levels and their default are PostgreSQL's. Use `mysql` if innodb_snapshot_isolation is off, the default before 11.6.2.",
   ],
@@ -121,6 +135,25 @@ const blocksCommits = (database: Component): boolean =>
   valueOf(database, REPLICAS)?.mode !== 'async' &&
   !asksForFailoverManager(database) &&
   isBuiltWith(database, 'synchronousStandbyBlocks');
+
+/** The key that marks a database whose `sync` replicas are built as `semi-sync` ones. No field has this name. */
+const LACKS_SYNC = 'lacks sync';
+
+/** The strongest mode of MySQL's and MariaDB's replication is `semi-sync`. */
+function withProductMode(database: Component): Values {
+  const { values, preset } = database;
+  const replicas = valueOf(database, REPLICAS);
+  const lacksMode = replicas?.mode === 'sync' && (preset === MYSQL.name || preset === MARIADB.name);
+  return lacksMode && isBuiltWith(database, 'mysqlSemiSync')
+    ? { ...values, [REPLICAS.key]: { ...replicas, mode: 'semi-sync' }, [LACKS_SYNC]: true }
+    : values;
+}
+
+function modeWarnings(database: Component): readonly Inconsistency[] {
+  if (database.values[LACKS_SYNC] !== true) return [];
+  const message = `${database.preset} has no \`sync\` replication, so these replicas are \`semi-sync\`; write that, or use \`type: sql database\` for a cluster that commits on a majority`;
+  return [{ path: pathTo(database, REPLICAS), message, isWarning: true, code: 'ambiguous-value' }];
+}
 
 function isolatesUpdates(database: Component): boolean {
   const level = valueOf(database, ISOLATION);
@@ -152,6 +185,7 @@ export const SQL_DATABASE: ComponentType = {
     QUERY_TIME,
     QUERIES,
     MAX_CONNECTIONS,
+    IDLE_TRANSACTION_TIMEOUT,
     SHARDS,
     SHARDING,
     ...REPLICATION,
@@ -166,7 +200,8 @@ export const SQL_DATABASE: ComponentType = {
   holding: (subject) => tableHolding(subject, subject.use({ storedRows }).storedRows),
   checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), ...REPLICA_CHECKS },
   optimism: storeOptimism,
-  validate: replicationProblems,
+  derive: withProductMode,
+  validate: (component, design) => [...replicationProblems(component, design), ...modeWarnings(component)],
   build(component, site) {
     const use = site.use({ postgres, replicatedDatabase, transactionalStore });
     const endpoints = Object.entries(valueOf(component, QUERIES) ?? {}).map(
@@ -177,13 +212,17 @@ export const SQL_DATABASE: ComponentType = {
       serviceTime: valueOf(component, QUERY_TIME),
       ...(endpoints.length === 0 ? {} : { endpoints: Object.fromEntries(endpoints) }),
       maxConnections: valueOf(component, MAX_CONNECTIONS),
+      ...defined({ idleTimeout: givenValue(component, IDLE_TRANSACTION_TIMEOUT) }),
       ...deadlineOptions(site),
       ...(needsChangeFeed(component, site) ? { changeFeed: true } : {}),
     };
     const store = isSet(component, REPLICAS)
       ? use.replicatedDatabase({
           ...replicationOptions(component, site, options.serviceTime),
-          ...(blocksCommits(component) && { onReplicaLoss: 'block', maxWait: site.duration }),
+          ...(blocksCommits(component) && {
+            onReplicaLoss: 'block',
+            maxWait: givenValue(component, REQUEST_TIMEOUT) ?? site.duration,
+          }),
           ...options,
         })
       : use.transactionalStore(options);

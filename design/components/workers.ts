@@ -164,6 +164,9 @@ const withWritesMarked = (calls: readonly CallDesign[]): readonly CallDesign[] =
     readsThrough(call) || isStandby(call) ? call : { ...call, values: { ...call.values, [CALL_FOR.key]: 'writes' } },
   );
 
+/** The default timeout of the calls to a lock service, and to the database of an inbox. */
+const SHORT_TIMEOUT = ms(200);
+
 const takesLock = (component: Component): boolean => isSet(component, LOCK);
 
 function holding(subject: Located): Holding | undefined {
@@ -224,6 +227,8 @@ export const WORKERS: ComponentType = {
     ),
   ],
   optimism: (component, all) => (isEverStopped(component, all) ? FINISHES_JOBS : undefined),
+  callTimeout: (component, { type }) =>
+    isSet(component, INBOX) || type.name === 'lock service' ? SHORT_TIMEOUT : CALL_TIMEOUT.fallback,
   actions: [scaleWorkers],
   derive: withSpareWorkers,
   companions: { controller: workerController },
@@ -274,7 +279,7 @@ function buildPlain(component: Component, site: Site): AnyNodeOptions {
       : {
           service: refsOf<LockProtocol>(site, lockCall.to),
           resource,
-          deadline: givenValue(lockCall, CALL_TIMEOUT) ?? ms(200),
+          deadline: givenValue(lockCall, CALL_TIMEOUT) ?? SHORT_TIMEOUT,
         };
   const reads = lock === undefined && otherCalls.some(readsThrough);
   return asNode({

@@ -12,8 +12,8 @@ import type { CallDesign } from '../core/design.ts';
 import { field, givenValue, valueOf } from '../core/field.ts';
 import { upTo } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
-import { count, oneOf, percent } from '../core/value-types.ts';
-import { ABSENT, none } from '../core/special-values.ts';
+import { count, oneOf, percent, period } from '../core/value-types.ts';
+import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
 import { ACTION_AT, actionsOn, NEW_SCALE, SCALE } from './actions.ts';
 import type { Component } from './component-type.ts';
 import { initialInstances } from './controller.ts';
@@ -56,8 +56,12 @@ export const CACHE_VIRTUAL_NODES = field(
 
 export const LOOKUP_TIME = optionalServiceTimeField('The CPU time of one lookup, fill or invalidation.');
 
-/** The key under which a cached call keeps the `timeout` of the cache that was listed before it. */
-export const CACHE_TIMEOUT = 'cache timeout';
+export const CACHE_TIMEOUT = field(
+  'cache timeout',
+  period,
+  'The maximum time to wait for the `cache` of this call. The `timeout` of a cache that is listed before the call sets it too.',
+  { absent: '20ms plus the service time of the cache', keywords: noLimit(FOREVER) },
+);
 
 const DEFAULT_TIMEOUT = ms(20);
 
@@ -120,12 +124,18 @@ export function cacheTierOf(name: string, site: Site): CacheTier {
   });
 }
 
+/** Returns the timeout of a cached call that sets none. */
+export function usualCacheTimeout(cache: Component): Micros {
+  const serviceTime = valueOf(cache, LOOKUP_TIME);
+  return DEFAULT_TIMEOUT + (serviceTime === undefined ? 0 : upperBoundOf(serviceTime));
+}
+
 /** Returns the cache-aside options of a call through `cache`. */
 export function cacheAsideOptions(call: CallDesign, cache: string, site: Site): AsideOptions {
-  const serviceTime = valueOf(site.components.get(cache) as Component, LOOKUP_TIME);
+  const component = site.components.get(cache) as Component;
   const cacheTimeout =
-    (call.values[CACHE_TIMEOUT] as Micros | undefined) ?? (serviceTime && DEFAULT_TIMEOUT + upperBoundOf(serviceTime));
-  const policy = valueOf(site.components.get(cache) as Component, WRITE_POLICY);
+    valueOf(call, CACHE_TIMEOUT) ?? (valueOf(component, LOOKUP_TIME) && usualCacheTimeout(component));
+  const policy = valueOf(component, WRITE_POLICY);
   return {
     tier: cacheTierOf(cache, site),
     ...defined({ cacheTimeout }),

@@ -108,6 +108,7 @@ const BASIC_OPTIONS: readonly Field[] = [
 
 export const CALL_OPTIONS: readonly Field[] = [
   ...BASIC_OPTIONS,
+  CACHE_TIMEOUT,
   CALL_READ_FROM,
   ...ATTEMPT_OPTIONS,
   ...FAN_OUT_OPTIONS,
@@ -302,8 +303,7 @@ function groupOf(call: CallDesign, calls: readonly CallDesign[], site: Site): st
   const isSpread = refsOf(site, call.to).length > 1 && !isReplicaGroup(site.components.get(call.to) as Component);
   const sameCallee = calls.filter(({ to }) => to === call.to);
   if (sameCallee.length === 1 && !(isSpread && (calls.length > 1 || valueOf(call, TIMES) > 1))) return undefined;
-  const settings = ({ values }: CallDesign): string =>
-    JSON.stringify([values[CACHE_TIMEOUT], ...STATEFUL_OPTIONS.map(({ key }) => values[key])]);
+  const settings = ({ values }: CallDesign): string => JSON.stringify(STATEFUL_OPTIONS.map(({ key }) => values[key]));
   const first = sameCallee.findIndex((other) => settings(other) === settings(call));
   return first === 0 ? call.to : `${call.to} ${first + 1}`;
 }
@@ -313,6 +313,7 @@ const STATEFUL_OPTIONS: readonly Field[] = [
   BACKOFF,
   CIRCUIT_BREAKER,
   CALL_CACHE,
+  CACHE_TIMEOUT,
   CALL_READ_FROM,
   ROUTING,
   PREFER,

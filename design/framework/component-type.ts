@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/index.ts';
 import type { TargetLocator } from '../../models/client/target-locator.ts';
 import type { LagSource } from '../checks/consumer-lag.ts';
-import type { ActionDesign, ComponentDesign, Design, Values } from '../core/design.ts';
+import type { CallDesign, ActionDesign, ComponentDesign, Design, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 import type { Term } from '../core/terms.ts';
 import type { Holding } from '../ledger/account.ts';
@@ -10,6 +10,7 @@ import type { BacklogSource } from '../ledger/backlog.ts';
 import type { Handover } from '../ledger/handovers.ts';
 import type { ActionHandler } from './actions.ts';
 import type { CheckContext, ComponentCheck, Located } from './component-checks.ts';
+import type { DefaultTimeout } from './default-timeouts.ts';
 import type { Optimism } from './optimism.ts';
 import type { Preset } from './preset.ts';
 import type { Hop, Routes } from './routes.ts';
@@ -152,6 +153,13 @@ interface CheckTraits {
   readonly checks?: Readonly<Record<string, ComponentCheck>>;
   /** Returns its default that can hide a failure from a check. `all` are the components as the design lists them. */
   optimism?(component: Component, all: readonly Component[]): Optimism | undefined;
+  /** Returns its field whose default gives up on a silent peer sooner than real clients do. */
+  defaultTimeout?(component: Component, all: ReadonlyMap<string, Component>): DefaultTimeout | undefined;
+  /**
+   * Returns the timeout of a call that sets none, if the type does not use the default of that option. It returns
+   * undefined if the timeout cannot hide a failure.
+   */
+  callTimeout?(component: Component, callee: Component, call: CallDesign): Micros | undefined;
   /** The other checks that can name it as their scope. */
   readonly isScopeOf?: readonly string[];
   /** The checks that are valid only in a design that has a component of this type. */

@@ -52,7 +52,7 @@ export function withCacheAside(
     if (valueOf(call, CALL_PARALLEL) && merged.has(calls[i - 1] as CallDesign))
       return [{ ...call, values: { ...call.values, [CALL_PARALLEL.key]: false } }];
     if (cache === undefined) return [call];
-    const options = defined({ [CALL_CACHE.key]: cache.to, [CACHE_TIMEOUT]: givenValue(cache, CALL_TIMEOUT) });
+    const options = defined({ [CALL_CACHE.key]: cache.to, [CACHE_TIMEOUT.key]: givenValue(cache, CALL_TIMEOUT) });
     return [{ ...call, values: { ...call.values, ...options } }];
   });
 }

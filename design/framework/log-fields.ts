@@ -1,12 +1,13 @@
 /** The fields of a partitioned log and of its consumer groups, and the values that Kafka gives them. */
 import { ms, type Micros } from '../../sim/index.ts';
 import type { Acks } from '../../models/log/log-protocol.ts';
-import { field, type Field } from '../core/field.ts';
+import { field, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { either, mapped } from '../core/record-types.ts';
 import { FOREVER, forever, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, duration, oneOf, period, yesOrNo } from '../core/value-types.ts';
+import type { Component } from './component-type.ts';
 import { deduplicationField } from './optimism.ts';
 import type { Preset } from './preset.ts';
 
@@ -108,6 +109,27 @@ export const DELIVERY_TIMEOUT = timer(
   'The time for which the producer retries a message, even after its caller has given up.',
 );
 
+export const REQUEST_TIMEOUT = timer(
+  'request timeout',
+  '1500ms',
+  'The time after which the producer gives up on a silent broker, and looks for another leader.',
+);
+
+export const FETCH_TIMEOUT = timer(
+  'fetch timeout',
+  '500ms',
+  'The time after which a member gives up on a silent broker, in addition to the wait of a fetch for messages.',
+);
+
+/** The `request.timeout.ms` of Kafka's producers and consumers. */
+export const KAFKA_REQUEST_TIMEOUT = ms(30_000);
+
+export const TRANSACTION_TIMEOUT = timer(
+  'transaction timeout',
+  '3s',
+  'The time after which the open transaction of a `log processor` is aborted, as when that has crashed.',
+);
+
 export const PRODUCER_RETRIES = field('producer retries', countFromZero, 'The maximum number of those retries.', {
   absent: 'unlimited',
   synonyms: ['retries'],
@@ -152,6 +174,14 @@ export const MAX_POLL_RECORDS = field('max poll records', count, 'The maximum nu
 
 /** The timers that decide how soon another node takes over. */
 export const FAILOVER_TIMERS: readonly Field<Micros>[] = [BROKER_SESSION, REPLICA_LAG, SESSION, HEARTBEAT];
+
+/** Returns when a log processor commits its offsets. */
+export function commitOf(processor: Component): NonNullable<typeof COMMIT.fallback> {
+  if (isSet(processor, COMMIT)) return valueOf(processor, COMMIT);
+  if (isSet(processor, AUTO_COMMIT)) return 'auto';
+  if (processor.calls.length === 0) return 'together';
+  return processor.defaults?.[AUTO_COMMIT.key] === undefined ? 'after' : 'auto';
+}
 
 export const KAFKA: Preset = {
   name: 'kafka',

@@ -26,7 +26,7 @@ export interface Optimism {
 }
 
 export const EFFECT_CHECKS = /^(effects|payments)\b/;
-const SERVICE_CHECKS = /^(availability|error rate|latency|p\d+|recovery|metrics)\b/;
+export const SERVICE_CHECKS = /^(availability|error rate|latency|p\d+|recovery|metrics)\b/;
 
 export const deduplicationField = (description: string): Field<boolean> =>
   field('deduplication', yesOrNo, description, { default: 'yes' });

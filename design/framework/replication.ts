@@ -67,6 +67,18 @@ export const SEMI_SYNC_TIMEOUT = field(
   'The time for which a commit waits for a `semi-sync` replica. The primary then continues asynchronously, and a failover can lose those writes.',
   { absent: 'the operator drops a silent replica, and does not promote it' },
 );
+const REPLICA_TIMEOUT = field(
+  'replica timeout',
+  period,
+  'The time after which the operator drops a silent synchronous replica. Until then, the reads and writes that need it wait.',
+  { absent: '300ms, or more across regions' },
+);
+export const REQUEST_TIMEOUT = field(
+  'request timeout',
+  period,
+  'The time for which a node waits for its replicas, or for the node to which it has forwarded a request. The request then fails.',
+  { absent: '1s, plus any `semi sync timeout`' },
+);
 export const REPLICATION_LAG = field(
   'replication lag',
   duration,
@@ -111,6 +123,8 @@ export const REPLICATION: readonly Field[] = [
   FAILOVER,
   FAILOVER_POLICY,
   STRICT,
+  REPLICA_TIMEOUT,
+  REQUEST_TIMEOUT,
   REPLICATION_LAG,
   APPLY_TIME,
 ];
@@ -159,10 +173,17 @@ function semiSyncOptions(component: Component): { readonly semiSyncTimeout?: Mic
   return semiSyncTimeout === undefined ? {} : { semiSyncTimeout, maxWait: semiSyncTimeout + s(1) };
 }
 
+/** Returns whether an operator keeps track of the replicas that are in sync. */
+const dropsReplicas = (component: Component): boolean =>
+  hasOperator(component) &&
+  valueOf(component, REPLICAS)?.mode !== 'async' &&
+  semiSyncTimeoutOf(component) === undefined;
+
 /** Returns whether a design says who promotes a replica, when, or what the primary does without one. */
 export const asksForFailoverManager = (component: Component): boolean =>
   isSet(component, FAILOVER_POLICY) ||
   isSet(component, STRICT) ||
+  isSet(component, REPLICA_TIMEOUT) ||
   (givenValue(component, FAILOVER) ?? FOREVER) < FOREVER;
 
 /** Returns the model options of a component that has `replicas`. */
@@ -181,6 +202,10 @@ export function replicationOptions(component: Component, site: Site, serviceTime
   return {
     ...(startsLate && isBuiltWith(component, 'immediatePrimary') && { startsAtOnce: true }),
     ...semiSyncOptions(component),
+    ...defined({
+      replicaTimeout: givenValue(component, REPLICA_TIMEOUT),
+      maxWait: givenValue(component, REQUEST_TIMEOUT),
+    }),
     nodes: refsOf<ReplicaProtocol>(site, component.name),
     replication: mode,
     onReplicaLoss: mode !== 'async' && valueOf(component, STRICT) ? 'read-only' : 'continue',
@@ -240,6 +265,16 @@ export function replicationProblems(component: Component, design: Validation): r
       isSet(component, SEMI_SYNC_TIMEOUT) && semiSyncTimeoutOf(component) === undefined,
       pathTo(component, SEMI_SYNC_TIMEOUT),
       'it needs `semi-sync` replicas and an operator, without `strict`; set `replicas: 1, semi-sync`',
+    ),
+    ...noEffectIf(
+      isSet(component, REPLICA_TIMEOUT) && !dropsReplicas(component),
+      pathTo(component, REPLICA_TIMEOUT),
+      'it needs synchronous replicas and an operator, without a `semi sync timeout`; set those, or remove it',
+    ),
+    ...noEffectIf(
+      isSet(component, REQUEST_TIMEOUT) && !isSet(component, REPLICAS),
+      pathTo(component, REQUEST_TIMEOUT),
+      'a single node waits for no other; set `replicas`, or the `timeout` of the calls to it',
     ),
     ...problemIf(
       isSet(component, APPLY_TIME) && replicationModes(component, design).length === 0,

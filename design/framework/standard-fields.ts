@@ -113,6 +113,13 @@ export const concurrencyField = (description: string, usual: number): Field<numb
 export const sourceField = (description: string, refersTo: string): Field<string> =>
   field('source', anyText, description, { isRequired: true, key: 'follows', refersTo });
 
+export const SOURCE_TIMEOUT = field(
+  'source timeout',
+  period,
+  'The time after which a request to the event store is repeated. A poll for events has it in addition to its wait.',
+  { default: '200ms' },
+);
+
 export const INSTANCES = instancesField('The number of instances.');
 export const CORES = coresField('The number of CPU cores of each node. Each core processes one request at a time.');
 export const SERVICE_TIME = serviceTimeField('The CPU time of one request.');

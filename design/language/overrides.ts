@@ -1,11 +1,21 @@
 /** Applies parameters to a design. The result is the design that the file would describe with those values written in it. */
 import { typeAndScope } from '../../sim/base/check-type.ts';
 import { ConfigError } from '../../sim/index.ts';
-import type { ActionDesign, ComponentDesign, Design, FaultDesign, FieldAddress, Values } from '../core/design.ts';
+import type {
+  ActionDesign,
+  CallDesign,
+  ComponentDesign,
+  Design,
+  FaultDesign,
+  FieldAddress,
+  Values,
+} from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
 import { isScoped } from '../../sim/slo/scoped-target.ts';
 import { didYouMean } from '../core/suggestions.ts';
 import { parseValue } from '../core/yaml-tree.ts';
+import { CACHE_TIMEOUT } from '../framework/cache-calls.ts';
+import { CALL_CACHE, CALL_TIMEOUT } from '../framework/calls.ts';
 import { REPLICAS, REPLICATION_LAG } from '../framework/replication.ts';
 import { callKey, ENDPOINTS, numbered, type Inconsistency } from '../framework/validation.ts';
 import { ambiguityAdvice, ambiguityOf } from './ambiguities.ts';
@@ -103,10 +113,24 @@ function withNested(given: unknown, [key, ...rest]: readonly string[], value: un
     : { ...values, [key]: inner };
 }
 
-function componentWith(part: ComponentDesign, { name: param, address, text, value }: Setting): ComponentDesign {
+/** `api.hot.timeout` also names the timeout of a cache that is not listed, but is the `cache` of other calls. */
+function withCacheTimeout(part: ComponentDesign, { address, value }: Setting): ComponentDesign | undefined {
+  const isCached = (call: CallDesign): boolean =>
+    valueOf(call, CALL_CACHE) === address.to && isCallAt(call, { ...address, to: call.to });
+  if (address.field !== CALL_TIMEOUT.key || !part.calls.some(isCached)) return undefined;
+  const calls = part.calls.map((call) =>
+    isCached(call) ? { ...call, values: withValue(call.values, CACHE_TIMEOUT.key, value) } : call,
+  );
+  return { ...part, calls };
+}
+
+function componentWith(part: ComponentDesign, setting: Setting): ComponentDesign {
+  const { name: param, address, text, value } = setting;
   const { to, within = [], field } = address;
   if (to !== undefined) {
     if (!part.calls.some((call) => isCallAt(call, address))) {
+      const cached = withCacheTimeout(part, setting);
+      if (cached !== undefined) return cached;
       const callees = part.calls.map(callKey).join(', ') || 'nothing';
       const expected = `a field of a call that exists: ${part.name} calls ${callees}`;
       throw new ConfigError(`params.${param}`, text, expected);

@@ -39,9 +39,11 @@ import type { Component, ComponentType } from '../framework/component-type.ts';
 import { CALL_READ_FROM } from '../framework/replication.ts';
 import { fallbackCallee, isStandby, resolvedCalls } from '../framework/resolved-calls.ts';
 import { INSTANCES, instancesOf } from '../framework/standard-fields.ts';
-import { noEffectIf, pathToCall, type Inconsistency } from '../framework/validation.ts';
+import { callKey, noEffectIf, pathToCall, type Inconsistency } from '../framework/validation.ts';
 import { isBuiltIn } from '../language/component-types.ts';
 import { connectionLimitOf, hasOneBackend, ONE_BACKEND, settingOf, takesLock } from './ineffective-fields.ts';
+import { CACHE_TIMEOUT } from '../framework/cache-calls.ts';
+import { withCacheAside } from '../framework/listed-caches.ts';
 
 type Components = ReadonlyMap<string, Component>;
 
@@ -151,6 +153,11 @@ function limitationOf(uses: readonly Use[], option: Field): string | undefined {
   return uses.every((use) => lacksConcurrency(use, option)) ? ONE_THREAD : undefined;
 }
 
+/** Returns a call as it is made, with the options of a cache that is listed before it. */
+const withListedCache = ({ call, caller, calls, all }: Use): CallDesign =>
+  withCacheAside(caller, calls, all).find((one) => callKey(one) === callKey(call) && one.endpoint === call.endpoint) ??
+  call;
+
 const ALL_BUT_TIMEOUT = CALL_OPTIONS.filter((one) => one !== CALL_TIMEOUT && one !== CONNECTIONS);
 
 /** Options that another setting replaces, whatever their value. */
@@ -165,6 +172,11 @@ const OVERRIDDEN: readonly Rule[] = [
     when: (use, { key }) =>
       isBalancer(use) && use.calls.some(({ values }) => Number(values[key]) > Number(use.call.values[key])),
     because: 'a load balancer uses the largest value of its calls for all backends; set it on the load balancer',
+  },
+  {
+    options: [CACHE_TIMEOUT],
+    when: (use) => valueOf(withListedCache(use), CACHE_TIMEOUT) !== valueOf(use.call, CACHE_TIMEOUT),
+    because: 'the cache that is listed before this call has its own `timeout`; remove one of the two',
   },
   {
     options: [POOL_TIMEOUT],
@@ -300,7 +312,12 @@ const UNUSED: readonly Rule[] = [
     because: '`stale` answers only reads, and this call sends none; use `empty` or name a component',
   },
   {
-    options: [CALL_CACHE],
+    options: [CACHE_TIMEOUT],
+    when: (use) => !isSet(withListedCache(use), CALL_CACHE),
+    because: 'this call has no cache; set `cache`, or use `timeout`',
+  },
+  {
+    options: [CALL_CACHE, CACHE_TIMEOUT],
     when: (use) => isWorkers(use) && !isSet(use.caller, SOURCE_QUEUE) && !takesLock(use.caller),
     because: 'jobs that the workers create themselves have no key; set `queue`',
   },

@@ -7,7 +7,7 @@ question: The primary fails and its replica is promoted. Are all acknowledged wr
 duration: 20s
 components:
   users: { type: clients, rate: 60/s, reads: 50%, calls: api }
-  api: { type: server, calls: db }
+  api: { type: server, calls: { db: { timeout: 1s } } }
   db:
     type: sql database
     replicas: 1, async | 1, sync

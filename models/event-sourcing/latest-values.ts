@@ -6,13 +6,14 @@ import { ASKED } from './stored-event.ts';
 /** The options of `latestValues`. They have the same meaning as in `projection`. */
 export type LatestValuesOptions = Pick<
   ProjectionOptions<unknown>,
-  'store' | 'gaps' | 'lag' | 'serviceTime' | 'service'
+  'store' | 'gaps' | 'lag' | 'timeout' | 'serviceTime' | 'service'
 >;
 
 const OPTIONS: OptionFields<LatestValuesOptions> = {
   store: 'an eventStore node',
   gaps: true,
   lag: true,
+  timeout: true,
   serviceTime: true,
   service: renamedTo('serviceTime'),
 };

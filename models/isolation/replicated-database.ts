@@ -67,6 +67,7 @@ export interface ReplicatedDatabaseOptions
       | 'applyTime'
       | 'lease'
       | 'electionTimeout'
+      | 'replicaTimeout'
       | 'startsAtOnce'
     > {
   /**
@@ -100,6 +101,7 @@ const OPTIONS: OptionFields<ReplicatedDatabaseOptions> = {
   applyTime: true,
   lease: true,
   electionTimeout: true,
+  replicaTimeout: true,
   changeFeed: true,
   failover: true,
 };

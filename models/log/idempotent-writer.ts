@@ -42,15 +42,23 @@ export class IdempotentWriter<S extends LeaderCache> {
   readonly #brokers: Brokers;
   readonly #ctx: Context<S>;
   readonly #transaction: TransactionName | undefined;
+  readonly #timeout: Micros;
   /** The next sequence number for each partition. */
   readonly #sequences: Record<string, number> = byName();
 
   /** `producerId` must be new, because the leader treats a known id and sequence number as a duplicate. */
-  constructor(producerId: string, brokers: Brokers, ctx: Context<S>, transaction?: TransactionName) {
+  constructor(
+    producerId: string,
+    brokers: Brokers,
+    ctx: Context<S>,
+    transaction?: TransactionName,
+    timeout: Micros = ATTEMPT_TIMEOUT,
+  ) {
     this.#producerId = producerId;
     this.#brokers = brokers;
     this.#ctx = ctx;
     this.#transaction = transaction;
+    this.#timeout = timeout;
   }
 
   /**
@@ -77,7 +85,7 @@ export class IdempotentWriter<S extends LeaderCache> {
     const leader = yield* findLeader(partition, this.#brokers, this.#ctx);
     if (leader === undefined) throw reject('no-leader', `${partition} has no leader`);
     try {
-      yield* this.#ctx.call(leader, 'produce', { partition, message, acks }, { timeout: ATTEMPT_TIMEOUT });
+      yield* this.#ctx.call(leader, 'produce', { partition, message, acks }, { timeout: this.#timeout });
     } catch (error) {
       yield* askAllForLeaders(this.#brokers, this.#ctx);
       throw error;

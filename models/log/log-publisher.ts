@@ -11,7 +11,7 @@ import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { sentKeyOf } from '../storage/without-deduplication.ts';
-import { IdempotentWriter } from './idempotent-writer.ts';
+import { ATTEMPT_TIMEOUT, IdempotentWriter } from './idempotent-writer.ts';
 import type { Acks } from './log-protocol.ts';
 import { emptyLeaderCache, type Brokers, type LeaderCache } from './partition-leaders.ts';
 import { BufferedSend } from './buffered-send.ts';
@@ -26,6 +26,11 @@ export interface LogPublisherOptions {
    * @defaultValue `'3s'`
    */
   readonly deliveryTimeout?: Duration;
+  /**
+   * Kafka's `request.timeout.ms`: the timeout for each attempt. It should be below `deliveryTimeout`.
+   * @defaultValue `'1500ms'`
+   */
+  readonly requestTimeout?: Duration;
   /**
    * The replicas that must have a message before it is acknowledged.
    * @defaultValue `'all'`
@@ -42,6 +47,7 @@ const OPTIONS: OptionFields<LogPublisherOptions> = {
   brokers: 'a list of brokers',
   partitions: 'a list of names',
   deliveryTimeout: true,
+  requestTimeout: true,
   acks: true,
   retries: true,
 };
@@ -61,6 +67,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
     if (options[field].length === 0) throw new ConfigError(`logPublisher.${field}`, options[field], 'at least one');
   const acks = oneOf(options.acks ?? 'all', ['none', 'leader', 'all'], 'logPublisher.acks');
   const timeout = parsePeriod(options.deliveryTimeout ?? '3s', 'logPublisher.deliveryTimeout');
+  const requestTimeout = parsePeriod(options.requestTimeout ?? ATTEMPT_TIMEOUT, 'logPublisher.requestTimeout');
   function* givesUp(partition: string, ctx: Context<LeaderCache>): Flow {
     yield* ctx.sleep(timeout);
     throw reject('delivery-timeout', `${partition} has not acknowledged the message`, undefined, false);
@@ -73,7 +80,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
         if (asked.op === 'read') return { by: ctx.self.id };
         const { operation: id = newIdempotencyKey(ctx), key = id, value: body = id } = asked;
         const partition = partitions[murmur3(key) % partitions.length] as string;
-        const writer = new IdempotentWriter(id, brokers, ctx);
+        const writer = new IdempotentWriter(id, brokers, ctx, undefined, requestTimeout);
         const send = retries === undefined ? undefined : new BufferedSend(partition, retries, ctx);
         try {
           const write = writer.write(partition, { id, key, body }, acks, send && ((produce) => send.retry(produce)));

@@ -63,6 +63,11 @@ export interface GroupMemberOptions {
    */
   readonly fetchWait?: Duration;
   /**
+   * The timeout for a fetch, in addition to `fetchWait`. Must be positive.
+   * @defaultValue `'500ms'`
+   */
+  readonly fetchTimeout?: Duration;
+  /**
    * Kafka's `isolation.level`. `committed` hides the messages of open and aborted transactions.
    * @defaultValue `'uncommitted'`, as in Kafka.
    */
@@ -86,6 +91,7 @@ export const GROUP_MEMBER_OPTIONS: OptionFields<GroupMemberOptions> = {
   heartbeatEvery: true,
   sessionTimeout: true,
   fetchWait: true,
+  fetchTimeout: true,
   isolation: true,
   criteria: true,
 };
@@ -110,6 +116,7 @@ export function memberSettings(options: GroupMemberOptions, where: string): Memb
     ...(sessionTimeout !== undefined && {
       timeouts: { session: parsePeriod(sessionTimeout, `${where}.sessionTimeout`), rebalance: maxPollInterval },
     }),
+    fetchTimeout: parsePeriod(options.fetchTimeout ?? '500ms', `${where}.fetchTimeout`),
     fits,
     brokers,
     coordinator,

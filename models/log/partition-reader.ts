@@ -84,6 +84,7 @@ export interface ReaderSettings {
   readonly maxPoll: number;
   readonly offsetReset: 'earliest' | 'latest';
   readonly fetchWait: Micros;
+  readonly fetchTimeout: Micros;
   readonly isolation: 'uncommitted' | 'committed';
   /** Returns whether a message matches the group's filter. */
   readonly fits: (message: LogMessage) => boolean;
@@ -122,7 +123,7 @@ export function* poll(partition: string, settings: ReaderSettings, ctx: Consumer
         ...(isolation === 'committed' && { isolation }),
       };
       const { records, aborted = [] } = yield* ctx.call(from, 'fetch', request, {
-        timeout: fetchWait + REQUEST_TIMEOUT,
+        timeout: fetchWait + settings.fetchTimeout,
       });
       ctx.update((state) => void (cursorIn(state, partition).validIn = leaderEpoch));
       // A follower with no new records may be lagging, so go back to the leader.

@@ -89,7 +89,7 @@ function belongs(id: string, state: ReplicaState, settings: ReplicaSettings, ctx
   const now = ctx.clock.monotonic;
   // A new primary gives each member two heartbeats for its first response.
   if (heardFrom === NEVER_HEARD) return members.includes(id) && now - since < 2 * settings.heartbeat;
-  return now - heardFrom < settings.electionTimeout && (members.includes(id) || matched >= reviewed);
+  return now - heardFrom < settings.replicaTimeout && (members.includes(id) || matched >= reviewed);
 }
 
 /** Performs step 3 of a member change. Ignores a confirmation that is late or duplicated. */

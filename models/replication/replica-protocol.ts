@@ -5,6 +5,7 @@ import {
   ms,
   oneOf,
   parseDuration,
+  parsePeriod,
   wholeNumber,
   type Distribution,
   type Duration,
@@ -164,6 +165,11 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
    */
   readonly electionTimeout?: Duration;
   /**
+   * The time after which a silent replica leaves the in-sync members of a group with `onReplicaLoss`. Must be positive.
+   * @defaultValue `electionTimeout`
+   */
+  readonly replicaTimeout?: Duration;
+  /**
    * The interval between heartbeats to an idle replica. It should be well below `electionTimeout`.
    * @defaultValue `'50ms'`
    */
@@ -207,7 +213,7 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
    */
   readonly lostTail?: 'cut' | 'fetch';
   /**
-   * The primary's behaviour when too few replicas respond for `electionTimeout`. With `wait`, it blocks until they
+   * The primary's behaviour when too few replicas respond for `replicaTimeout`. With `wait`, it blocks until they
    * return. With `continue`, it acknowledges updates without them, like Patroni's `synchronous_mode`. With `read-only`,
    * it serves reads and rejects updates, like `synchronous_mode_strict`. With `block`, it serves reads, and updates wait
    * for the replicas that it has had in its term, as in PostgreSQL without a failover manager. All but `wait` need
@@ -250,6 +256,7 @@ export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
   failover: true,
   replication: true,
   electionTimeout: true,
+  replicaTimeout: true,
   heartbeat: true,
   lease: true,
   maxWait: true,
@@ -274,6 +281,7 @@ export interface ReplicaSettings {
   readonly failover: FailoverPolicy;
   readonly replication: ReplicationMode;
   readonly electionTimeout: Micros;
+  readonly replicaTimeout: Micros;
   readonly heartbeat: Micros;
   readonly lease: Micros;
   readonly maxWait: Micros;
@@ -347,6 +355,7 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
     failover,
     replication,
     electionTimeout,
+    replicaTimeout: parsePeriod(options.replicaTimeout ?? electionTimeout, 'primaryReplica.replicaTimeout'),
     heartbeat,
     lease,
     maxWait: parseDuration(options.maxWait ?? '1s', 'primaryReplica.maxWait'),

@@ -250,6 +250,8 @@ const LAST_WITHOUT = {
   ownTerms: Behaviour.v0_8,
   /** After a pause, the seed chooses whether the expired timers come before the messages that have waited. */
   timersFirstAfterPause: Behaviour.v0_8,
+  /** The `sync` replicas of `mysql` and `mariadb` are semi-synchronous. */
+  mysqlSemiSync: Behaviour.v0_8,
 } as const;
 
 export type Change = keyof typeof LAST_WITHOUT;

@@ -99,6 +99,10 @@ export const CASES = {
     digestOfLibraryObjects: observing(() => new Counter()),
   },
   '0.8.0': {
+    mysqlSemiSync: design(
+      `${USERS}\n  db: { type: mysql, replicas: '1, sync' }`,
+      'faults: [{ crash: db.2, at: 1500ms }]\nchecks: { availability: 90% }',
+    ),
     timersFirstAfterPause: design(
       `${USERS}\n  db: { type: raft store }`,
       'faults: [{ pause: db.1, at: 1s, for: 1s }, { pause: db.2, at: 2s, for: 1s }, { pause: db.3, at: 3s, for: 500ms }]',

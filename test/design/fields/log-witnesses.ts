@@ -14,6 +14,14 @@ export const LOG_WITNESSES: Witnesses = {
   'broker session timeout': ['500ms, 9s', ...LEADER_DOWN],
   'replica lag time': ['300ms, 30s', ...LEADER_DOWN],
   'delivery timeout': ['100ms, 9s', ...LEADER_DOWN],
+  'partitioned log: request timeout': ['100ms, 2s', ...LEADER_DOWN],
+  'transaction timeout': [
+    '50ms, 9s',
+    LONG,
+    'network: { latency: 40ms }',
+    'reader: { type: log processor, source: it }',
+  ],
+  'fetch timeout': ['100ms, 9s', LONG, fault('crash: it-source.brokers.1', '3s')],
   'producer retries': ['0, 100', ...LEADER_DOWN],
   'unclean leader election': [
     SWITCH,

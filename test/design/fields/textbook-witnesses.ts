@@ -21,6 +21,7 @@ export const TEXTBOOK_WITNESSES: Witnesses = {
     burst: ['1, 30'],
     rounding: ['down, up', LONG, 'it: { algorithm: sliding window counter }'],
     'store instances': ['1, 2', 'it: { counters: shared, instances: 2, zones: [a, b] }', fault('zone outage: a')],
+    'store timeout': ['50ms, 500ms', 'it: { counters: shared, on failure: fail open }', fault('crash: it.store')],
     per: ['null, key'],
     counters: ['local, shared'],
     'on failure': ['fail open, fail closed', 'it: { counters: shared }', fault('crash: it.store')],
