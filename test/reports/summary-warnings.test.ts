@@ -19,6 +19,18 @@ faults: [${faults}]`),
     .map(({ code, subject }) => (code === 'no-traffic' ? `idle ${subject}` : 'no effect'));
 
 describe('a component without traffic', () => {
+  test('is no warning in a shrunk run, which lacks operations', () => {
+    const result = runWithTraffic(`
+duration: 3s
+components:
+  users: { type: clients, rate: 5/s, calls: api }
+  api: { type: server }
+  other: { type: server }`);
+    const codesOf = (one) => runWarnings(one).map(({ code }) => code);
+    expect(codesOf(result)).toContain('no-traffic');
+    expect(codesOf({ ...result, limited: { before: 2_000_000 } })).not.toContain('no-traffic');
+  });
+
   test.each([
     ['a standby and its operator', '', []],
     ['a server that is never called', 'other: { type: server, instances: 2 }', ['idle other']],
