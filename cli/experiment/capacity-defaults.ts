@@ -55,7 +55,8 @@ const clientLoads = ({ components }: Design): readonly string[] =>
 
 /** Recovery is left out, because a run without a fault cannot decide it. */
 const isSlo = (check: string): boolean =>
-  check !== 'recovery' && (isAboutClients(check) || ['queue delay', 'replication lag'].includes(check));
+  check !== 'recovery' &&
+  (isAboutClients(check) || ['queue delay', 'completion time', 'replication lag'].includes(check));
 
 const ownSlos = ({ checks }: Design, scenario: Scenario, params: Values): readonly Objective[] =>
   checks

@@ -8,6 +8,7 @@ import { deadDependencies } from './dead-dependencies.ts';
 import type { Finder } from './finder.ts';
 import { fifoLimits } from './fifo-limits.ts';
 import { killedInstances, stuckReleases } from './instances.ts';
+import { lateCompletions } from './late-completions.ts';
 import { mergedMessages } from './merged-messages.ts';
 import { hiddenDuplicates, optimismAudit } from './optimism.ts';
 import { overloads } from './overloads.ts';
@@ -37,6 +38,7 @@ export function buildAudits(design: Design, topology: Topology, ledger: RequestL
     deadDependencies(design, topology, view),
     overloads(topology, view),
     fifoLimits(topology, view),
+    lateCompletions(design, topology, view),
     killedInstances(topology, view),
     stuckReleases(topology, view),
   ]);

@@ -53,6 +53,8 @@ export interface DelayWords {
   readonly nothing: string;
   readonly nodes: readonly string[];
   readonly overloadAdvice?: string | undefined;
+  /** Set if the time includes the work, and not only the wait for it. */
+  readonly isCompletion?: true;
 }
 
 const percentText = (share: number): string => `${Number((100 * share).toFixed(3))} %`;
@@ -66,9 +68,13 @@ export class Delays {
   late = 0;
   longest: Micros = 0;
   pending = 0;
+  /** The items that were lost or dropped. */
+  lost = 0;
+  /** The items that are late and still wait at the end of the run. */
+  overdue = 0;
   /** A late item is represented by the time at which it passed the limit. */
   readonly breach: SloBreach<Micros>;
-  readonly windows: SloWindows | undefined;
+  readonly windows: SloWindows<Micros> | undefined;
   /** Why the run cannot be evaluated. */
   readonly problem: string | undefined;
   readonly view: RunView;
@@ -76,8 +82,10 @@ export class Delays {
   redeliveries: SloCourse | undefined = undefined;
   readonly samples: Sample[] = [];
   private readonly within: Micros;
+  /** The longest time for which an item is part of the backlog. A job that always fails is late, but is no sign of overload. */
+  private readonly backlogLimit: Micros;
 
-  constructor({ within, window }: DelayObjective, view: RunView) {
+  constructor({ within, window, words }: DelayObjective, view: RunView) {
     const { end, steadyState } = view;
     this.view = view;
     this.course = steadyState && new SloCourse(end);
@@ -85,6 +93,7 @@ export class Delays {
     this.breach = new SloBreach(end);
     this.problem = windowProblem(window, end);
     this.within = within;
+    this.backlogLimit = words.isCompletion ? within : Infinity;
   }
 
   /** Records a wait that has ended. An item that is `lost` is late, however briefly it waited. */
@@ -93,9 +102,10 @@ export class Delays {
     if (this.view.wantsPlots === true) this.samples.push({ at: to, value: to - from, limit: this.within });
     this.longest = Math.max(this.longest, to - from);
     const isLate = to - from > this.within || isLost;
-    this.windows?.add(from, isLate);
-    this.course?.add(from, to, isLate);
-    this.breach.add(from, isLate ? Math.min(to, from + this.within) : undefined);
+    const lateAt = Math.min(to, from + this.within);
+    (this.windows ?? this.breach).add(from, isLate ? lateAt : undefined, lateAt);
+    this.course?.add(from, Math.min(to, from + this.backlogLimit), isLate);
+    if (isLost) this.lost++;
     if (isLate) this.late++;
   }
 
@@ -108,17 +118,19 @@ export class Delays {
   /** Records a wait that continues at the end of the run. It is ignored if it could still end in time. */
   recordUnfinished(from: Micros, end: Micros): void {
     this.pending++;
-    if (end - from > this.within) this.record(from, end);
-    else this.course?.add(from, end, false);
+    if (end - from > this.within) {
+      this.overdue++;
+      this.record(from, end);
+    } else this.course?.add(from, end, false);
   }
 }
 
 export class DelayObjective {
   readonly within: Micros;
   readonly window: Micros | undefined;
+  readonly words: DelayWords;
   private readonly name: string;
   private readonly share: number;
-  private readonly words: DelayWords;
 
   /** @throws ConfigError if an option is invalid. `where` is the name of the function that received them. */
   constructor(options: DelayOptions, where: string, words: DelayWords) {
@@ -138,14 +150,29 @@ export class DelayObjective {
 
   verdict(delays: Delays): Verdict {
     const { view, samples } = delays;
-    return withPlot(this.evaluate(delays), view, () => ({ title: `Wait ${this.words.place}`, kind: 'waits', samples }));
+    const title = `${this.words.isCompletion ? 'Completion time' : 'Wait'} ${this.words.place}`;
+    return withPlot(this.evaluate(delays), view, () => ({ title, kind: 'waits', samples }));
+  }
+
+  /** Continues the sentence "98 % of 260 messages". `period` names the worst window. */
+  private outcomeText({ longest, lost, overdue }: Delays, period: string): string {
+    const { place, isCompletion } = this.words;
+    const limit = durationText(this.within);
+    if (!isCompletion)
+      return `waited at most ${limit} ${place}${period}; the longest wait was ${durationText(longest)}`;
+    return [
+      `${place} completed within ${limit}${period}`,
+      `the longest took ${overdue > 0 ? 'at least ' : ''}${durationText(longest)}`,
+      ...(overdue > 0 ? [`${overdue} overdue at the end`] : []),
+      ...(lost > 0 ? [`${lost} dead-lettered or dropped`] : []),
+    ].join('; ');
   }
 
   private evaluate(delays: Delays): Verdict {
-    const { longest, pending, problem } = delays;
+    const { pending, problem } = delays;
     const { window } = this;
-    const { total: count = delays.count, bad: late = delays.late, from = 0, text = '' } = delays.windows?.worst() ?? {};
-    const { items, place, done, nothing, nodes } = this.words;
+    const { total: count = delays.count, bad: late = delays.late, text = '' } = delays.windows?.worst() ?? {};
+    const { items, done, nothing, nodes } = this.words;
     const base = { check: this.name, kind: 'slo', ...(pending === 0 ? {} : { pending }) } as const;
     if (count === 0 || problem !== undefined)
       return { ...base, status: 'undecided', unjudged: true, message: `not evaluated: ${problem ?? nothing}` };
@@ -160,7 +187,7 @@ export class DelayObjective {
       unit: 'ratio',
       ...(window === undefined ? {} : { window }),
     } as const;
-    const message = `${percentText(value)} of ${count} ${items} waited at most ${limit} ${place}${text}; the longest wait was ${durationText(longest)}`;
+    const message = `${percentText(value)} of ${count} ${items} ${this.outcomeText(delays, text)}`;
     if (value >= this.share - ROUNDING) {
       const { course, redeliveries, view } = delays;
       const held: Verdict = { ...base, status: 'held', message, measured };
@@ -175,8 +202,11 @@ export class DelayObjective {
       };
       return (evidence && view.steadyState?.judge(held, evidence)) ?? held;
     }
-    const firstLateAt = Math.min(...delays.breach.firstMisses(window === undefined ? 1 - this.share : 0));
-    const witness = { sentence: message, at: Math.max(from, firstLateAt), operations: [], nodes };
+    const { misses, at } = (delays.windows ?? delays.breach).onset({
+      share: 1 - this.share,
+      faults: delays.view.faults,
+    });
+    const witness = { sentence: message, at: Math.min(at, ...misses.map((miss) => miss.at)), operations: [], nodes };
     return { ...base, status: 'violated', message, measured, witness };
   }
 }

@@ -3,6 +3,7 @@ export type { Account } from '../ledger/account.ts';
 export type { BacklogSource } from '../ledger/backlog.ts';
 export type { Handover } from '../ledger/handovers.ts';
 export { requestLedger, type RequestLedger, type RequestLedgerOptions } from '../ledger/request-ledger.ts';
+export { completionMeter, completionTime, type CompletionTimeOptions, type JobSource } from './completion-time.ts';
 export { forComponent, type ComponentScope } from './component-verdicts.ts';
 export { withoutClients, withPrecondition, withWritesAsDo } from './composed-checks.ts';
 export { consumerDelay, consumerLag, type ConsumerDelayOptions, type Subscription } from './consumer-lag.ts';

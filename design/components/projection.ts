@@ -48,7 +48,7 @@ export const PROJECTION: ComponentType = {
     field: LAG,
     off: '100ms',
     claim: 'applies each event at once',
-    checks: /^(reads|read your writes|monotonic reads|queue delay)\b/,
+    checks: /^(reads|read your writes|monotonic reads|queue delay|completion time)\b/,
     counter: 'applied',
   }),
   checks: {

@@ -1,6 +1,7 @@
 /** The `queue` component. */
 import { workQueue } from '../../models/queue/work-queue.ts';
 import type { QueueProtocol } from '../../models/queue/queue-protocol.ts';
+import { completionTime } from '../checks/completion-time.ts';
 import { keyOrder } from '../checks/key-order.ts';
 import { queueDelay } from '../checks/queue-delay.ts';
 import { field, valueOf } from '../core/field.ts';
@@ -144,6 +145,17 @@ const delay: ComponentCheck = {
     }),
 };
 
+const completion: ComponentCheck = {
+  ...delay,
+  build: ({ name, target, component, clients, ...topology }) =>
+    topology.use({ completionTime }).completionTime({
+      ...(target as LatencyTarget),
+      name,
+      of: refOf(topology, component.name),
+      ...defined({ clients: clients && refsOf(topology, clients.name) }),
+    }),
+};
+
 const order: ComponentCheck = {
   ...delay,
   build: ({ name, component, ...topology }) =>
@@ -171,7 +183,7 @@ export const QUEUE: ComponentType = {
   sharesWork: true,
   handover: ({ name }, context) => ({ by: 'jobs', from: [refOf(context, name)] }),
   holding: (subject) => ({ unit: 'messages', queue: backlogOf(subject.component, subject) }),
-  checks: { messages: IN_LEDGER, 'queue delay': delay, 'message order': order },
+  checks: { messages: IN_LEDGER, 'queue delay': delay, 'completion time': completion, 'message order': order },
   optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
   backlog: backlogOf,
   validate: (queue, design) => [

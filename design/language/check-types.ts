@@ -44,6 +44,7 @@ import { COMPONENT_TYPES, withType } from './component-types.ts';
 import {
   callScopeOf,
   clientQueueDelayOf,
+  consumerCompletionOf,
   consumerDelayOf,
   hasRequestQueue,
   receivesCalls,
@@ -209,6 +210,12 @@ export const CHECK_TYPES: readonly CheckType[] = [
       implementationFor: consumerDelayOf,
       callees: { includes: hasRequestQueue, build: requestQueueDelayOf },
     },
+  ),
+  objective(
+    'completion time',
+    delayTargets,
+    'This percentage of messages is processed in time, from the publish to the end of the job, across redeliveries. One that is dead-lettered, dropped or overdue at the end of the run counts as late.',
+    { hasScopesOf: 'messages', implementationFor: consumerCompletionOf },
   ),
   objective(
     'replication lag',

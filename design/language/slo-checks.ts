@@ -1,5 +1,6 @@
 /** The SLOs that the language measures in the same way for every component type. */
 import type { CallScope, Check, NodeRef } from '../../sim/index.ts';
+import { completionTime, type JobSource } from '../checks/completion-time.ts';
 import { consumerDelay, type Subscription } from '../checks/consumer-lag.ts';
 import { queueDelay, requestQueueDelay } from '../checks/queue-delay.ts';
 import { replicationLag } from '../checks/replication-lag.ts';
@@ -69,6 +70,30 @@ export const clientQueueDelayOf = (subject: Subject): Check =>
         queue: refOf(subject, subject.component.name),
         clients: refsOf(subject, (subject.clients as Component).name),
       });
+
+/** The events of a window have no job of their own, so their end cannot be observed. */
+const finishesMessages = ({ lag, window }: ComponentType): boolean => lag !== undefined && window === undefined;
+
+/** Returns the jobs of a queue or a consumer, or those that one client group causes. Undefined for any other component. */
+export function jobSourceOf(component: Component, topology: Topology, clients?: Component): JobSource | undefined {
+  const isQueue = component.type.checks?.['completion time'] !== undefined;
+  if (!isQueue && !finishesMessages(component.type)) return undefined;
+  return {
+    of: subscriptionOf(component, topology) ?? refOf(topology, component.name),
+    ...defined({ clients: clients && refsOf(topology, clients.name) }),
+  };
+}
+
+const completionTimeCheck = (subject: Subject): Check =>
+  subject.use({ completionTime }).completionTime({
+    ...delayOptions(subject),
+    ...(jobSourceOf(subject.component, subject, subject.clients) as JobSource),
+  });
+
+const CONSUMER_COMPLETION: ComponentCheck = { sharesTitle: true, build: completionTimeCheck };
+
+export const consumerCompletionOf = (type: ComponentType): ComponentCheck | undefined =>
+  finishesMessages(type) ? CONSUMER_COMPLETION : undefined;
 
 const REPLICATION_LAG: ComponentCheck = {
   requires: REPLICAS,

@@ -6,14 +6,16 @@ import { INBOX } from '../components/workers.ts';
 import type { CallDesign, Design } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
 import { isDisabled } from '../core/special-values.ts';
-import { CALL_AS, CALL_ENDPOINT, POOL, UPDATE } from '../framework/call-fields.ts';
+import { CALL_AS, CALL_ENDPOINT, POOL, PREFER, UPDATE } from '../framework/call-fields.ts';
 import { CALL_FOR, withoutIgnoredOptions } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
+import { locationOf, regionsOf } from '../framework/placement.ts';
 import { resolvedCalls } from '../framework/resolved-calls.ts';
 import { callsFor, consumedBy, Routes, sendsCommands } from '../framework/routes.ts';
 import { instancesOf, REGION, ZONES } from '../framework/standard-fields.ts';
 import { pathTo, pathToCall, type Inconsistency } from '../framework/validation.ts';
 import { isBuiltIn } from '../language/component-types.ts';
+import { fixedRoutingOf } from './call-option-problems.ts';
 import { connectionLimitOf } from './ineffective-fields.ts';
 
 type Components = ReadonlyMap<string, Component>;
@@ -110,6 +112,19 @@ function oversizedPools(store: Component, all: Components): Inconsistency | [] {
   return total > limit ? flaw('oversized-pools', pathTo(store), message) : [];
 }
 
+/** Real users reach the nearest edge or region, but a call takes turns among all instances. */
+function distantInstances(clients: Component, call: CallDesign, all: Components): Inconsistency | [] {
+  const callee = all.get(call.to);
+  if (callee === undefined || isSet(call, PREFER)) return [];
+  if (callee.type.isLeaderless === true || fixedRoutingOf(callee) !== undefined) return [];
+  const regions = new Set(Array.from({ length: instancesOf(callee) }, (_, i) => locationOf(callee, i).region));
+  const home = regionsOf(clients).find((region) => regions.has(region));
+  const distant = [...regions].filter((region) => region !== home);
+  if (home === undefined || distant.length === 0) return [];
+  const message = `users in ${home} are also sent to the instances of "${callee.name}" in ${distant.join(', ')}; set \`prefer: same region\` on this call`;
+  return flaw('distant-instances', pathToCall(clients, call), message);
+}
+
 /** Users, providers and the control plane are outside the zones of the system. */
 const OUTSIDE = [
   types.CLIENTS,
@@ -145,6 +160,7 @@ export function structureWarnings(design: Design, listed: Components): readonly 
     return [
       one.calls.flatMap((call) => unmadeCall(one, call, own)),
       one.calls.flatMap((call) => unusedUpdate(one, call, own)),
+      one.type.clients === undefined ? [] : one.calls.flatMap((call) => distantInstances(one, call, all)),
       one.type.picksOneCallee === true ? misroutedEndpoints(one, own, all).slice(0, 1) : [],
       one.type.sharesWork === true ? competingWorkers(one, routes) : [],
       one.type.storesValues === true ? oversizedPools(one, all) : [],

@@ -6,6 +6,7 @@ import type { StateRead, TraceData } from '../../sim/trace/trace.ts';
 import { counted } from '../base/quantity.ts';
 import { causalPast } from '../facts/causal-past.ts';
 import { pastEnds } from '../facts/past-ends.ts';
+import { peerDecisions } from '../facts/peer-decisions.ts';
 import { withAdditions } from './additions.ts';
 import { keptLines, pathText } from './change-text.ts';
 import { compactValue } from './compact-value.ts';
@@ -129,7 +130,8 @@ function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets,
   const { verdict, decisiveAt, result, until } = context;
   const { events, relevance } = analysis;
   if (verdict === undefined) return [];
-  if (showsOnsets) return [...longestDelay(analysis), ...surgingSentence(analysis, faultAt)];
+  if (showsOnsets)
+    return [peerDecisions(events, faultAt), longestDelay(analysis), surgingSentence(analysis, faultAt)].flat();
   const isShown = (event: number): boolean => canShow(analysis, event);
   const changesState = (event: number): boolean => events.changesOf(event).length > 0 || events.has(event, 'write');
   const past = causalPast(events.trace, pastEnds(events.trace, verdict, until));

@@ -5,6 +5,7 @@ import { groupBy } from '../../sim/base/collections.ts';
 import { untabbed } from '../base/printable.ts';
 import { possessive } from '../base/possessive.ts';
 import { counted, grouped, instant, length, window } from '../base/quantity.ts';
+import { isPeerDecision } from '../facts/peer-decisions.ts';
 import { changeLines, keptLines, valueText } from './change-text.ts';
 import type { Draft } from './context.ts';
 import { INTEREST, TROUBLE, troubleOf, type Analysis } from './interest.ts';
@@ -96,7 +97,9 @@ export class EventText {
     // A model's sentence says more than the name of its next phase, unless that is a change of leader.
     const isSaid = sentences.length > 0 && events.isOfDesign(event) && troubleOf(events, event) < INTEREST.decisive;
     const own = [...sentences, ...(isSaid ? [] : this.phases(event))];
-    const [first, ...others] = own.length > 0 ? own : [...this.notes(event), ...errors.slice(0, 1)];
+    const showsNotes = own.length === 0 || events.rowsOf(event).some((row) => isPeerDecision(events, row));
+    const notes = showsNotes ? this.notes(event) : [];
+    const [first, ...others] = [...notes, ...(own.length > 0 ? own : errors.slice(0, 1))];
     const lost = events.lostSends(event);
     const targets = listed([...new Set(lost.map((row) => events.peer(row)))]);
     const isTrouble = first === undefined || TROUBLE.has(events.kind(event));

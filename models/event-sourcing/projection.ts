@@ -329,6 +329,7 @@ class Projector<V> {
       state.unkept += events.length;
     });
     ctx.count('applied', events.length);
+    for (const { id } of events) ctx.announceMessage('finished', id);
     if (ctx.narrator)
       for (const { id, position } of events) ctx.narrator.say(`applies ${id} from position ${position}`);
     ctx.observe('lag', Math.max(0, ctx.clock.wall - (events.at(-1) as StoredEvent).at));

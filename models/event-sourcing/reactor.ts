@@ -211,9 +211,10 @@ class EventHandler {
             `handles ${event.stream} concurrently, and finishes ${event.type} after the later event ${later.type}`,
           );
         finished?.push(event);
-        if (decided.length === 0) return;
         const events = decided.map((one, i) => ({ ...one, id: `${event.id}/${ctx.self.id}/${i}` }));
-        yield* ctx.call(this.store, 'append', { stream: event.stream, events }, { timeout: this.timeout });
+        if (events.length > 0)
+          yield* ctx.call(this.store, 'append', { stream: event.stream, events }, { timeout: this.timeout });
+        ctx.announceMessage('finished', event.id);
         return;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;

@@ -139,8 +139,8 @@ export class TransactionExecutor {
     return { transaction: `${state.life}/${id}`, age: age ?? id };
   }
 
-  /** Aborts a transaction, even one that is waiting. Does nothing if the transaction has ended. */
-  abort(state: TransactionalStoreState, transaction: string, ctx: StoreContext): Record<never, never> {
+  /** Aborts a transaction, even one that is waiting. Does nothing if the transaction has ended. Reports show `reason`. */
+  abort(state: TransactionalStoreState, transaction: string, ctx: StoreContext, reason?: string): Record<never, never> {
     const id = numberOf(state, transaction);
     if (id !== undefined && isCommitting(state, id)) return {};
     // A query that is running keeps its connection until it ends.
@@ -148,7 +148,8 @@ export class TransactionExecutor {
     if (id === undefined || !state.sessions.has(id) || !state.table.transactions.has(id)) return {};
     const { outcome, settled } = this.table.abort(state.table, id);
     const others = settled.filter(({ transaction: other }) => other !== id);
-    this.settle(state, [{ transaction: id, outcome }, ...others], ctx);
+    this.settle(state, [{ transaction: id, outcome }], ctx, reason);
+    this.settle(state, others, ctx);
     return {};
   }
 
@@ -157,7 +158,7 @@ export class TransactionExecutor {
     const since = ctx.clock.monotonic - this.idleTimeout;
     for (const [id, { at, outcome }] of [...state.sessions]) {
       if (outcome === undefined || at > since || isCommitting(state, id)) continue;
-      if (state.table.transactions.has(id)) this.abort(state, `${state.life}/${id}`, ctx);
+      if (state.table.transactions.has(id)) this.abort(state, `${state.life}/${id}`, ctx, 'it was idle for too long');
       state.sessions.delete(id);
       if (state.connections?.get(id) === false) this.release(state, id, ctx);
     }
@@ -198,7 +199,7 @@ export class TransactionExecutor {
       ctx.update((state) => this.log.admit(state, writes, ctx));
     } catch (error) {
       if (error instanceof CallError && error.code === 'read-only')
-        ctx.update((state) => this.abort(state, transaction, ctx));
+        ctx.update((state) => this.abort(state, transaction, ctx, 'the store is read-only'));
       throw error;
     }
   }
@@ -213,7 +214,8 @@ export class TransactionExecutor {
   ): Flow {
     const { maxConnections } = this;
     if (ctx.state.connections?.has(id) !== true && this.isFull(ctx)) {
-      ctx.update((state) => this.abort(state, transaction, ctx));
+      const reason = `its connection limit of ${maxConnections} is reached`;
+      ctx.update((state) => this.abort(state, transaction, ctx, reason));
       throw this.tooManyConnections(ctx);
     }
     const mark = (isRunning: boolean): void => {
@@ -229,7 +231,7 @@ export class TransactionExecutor {
       if (serviceTime !== undefined) yield* workBefore(deadline, serviceTime, ctx);
     } catch (error) {
       if (error instanceof CallError && error.code === 'expired')
-        ctx.update((state) => this.abort(state, transaction, ctx));
+        ctx.update((state) => this.abort(state, transaction, ctx, 'its deadline has passed'));
       throw error;
     } finally {
       mark(false);
@@ -335,11 +337,16 @@ export class TransactionExecutor {
     }
   }
 
-  private settle(state: TransactionalStoreState, settled: readonly Settled[], ctx: StoreContext): void {
+  private settle(
+    state: TransactionalStoreState,
+    settled: readonly Settled[],
+    ctx: StoreContext,
+    reason?: string,
+  ): void {
     for (const { transaction, outcome } of settled) {
       const session = state.sessions.get(transaction);
       if (session === undefined) continue;
-      conclude(session, outcome, ctx);
+      conclude(session, outcome, ctx, reason);
       ctx.signal(`settled ${transaction}`);
     }
   }
@@ -382,7 +389,7 @@ export class TransactionExecutor {
         else ctx.narrator?.say(`ignores the repeated request ${operation}`);
         // The write has locked the row, so its committed version cannot change any more.
         if (isNew && isConflict(asked, ctx.state.table.rows.get(key)?.at(-1)?.value)) {
-          ctx.update((state) => this.abort(state, begun.transaction, ctx));
+          ctx.update((state) => this.abort(state, begun.transaction, ctx, 'the row has changed since it was read'));
           throw conflictOn(key, ctx);
         }
         yield* this.commit(next(), ctx, true);
@@ -403,10 +410,10 @@ function numberOf({ life }: TransactionalStoreState, transaction: string): numbe
 }
 
 /** Stores the outcome of a session's statement. It shares its values with the table, which never modifies one. */
-function conclude(session: Session, outcome: StatementOutcome, ctx: StoreContext): void {
+function conclude(session: Session, outcome: StatementOutcome, ctx: StoreContext, reason?: string): void {
   session.outcome = outcome;
   session.at = ctx.clock.monotonic;
-  if (outcome.kind === 'aborted') ctx.narrator?.say(`aborts a transaction (${outcome.why})`);
+  if (outcome.kind === 'aborted') ctx.narrator?.say(`aborts a transaction (${reason ?? outcome.why})`);
   if (outcome.kind === 'aborted') ctx.count('aborted');
   if (outcome.kind === 'aborted' && outcome.why === 'deadlock') ctx.count('deadlocks');
 }

@@ -232,6 +232,7 @@ function* answer(
       const { key } = message;
       if (via !== undefined) yield* passOn(message, via, task);
       else yield* write(outputFor(key, task), { id, key, body: message.id });
+      ctx.announceMessage('finished', message.id);
     } finally {
       threads.addBusy(-1);
     }

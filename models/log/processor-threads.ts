@@ -88,6 +88,7 @@ function* processBatch(batch: Batch, sender: Sender, task: Task): Flow {
     const { offset, message } = record;
     const outcome = passed.includes(offset) ? 'skipped' : yield* processMessage(message, task);
     if (outcome === 'revoked') return;
+    if (!passed.includes(offset)) ctx.announceMessage(outcome === 'done' ? 'finished' : 'dropped', message.id);
     const position = positionAfter(record);
     const id = ctx.update((state) => {
       Object.assign(cursorIn(state, partition), { processed: position.offset, epoch: position.epoch });

@@ -206,6 +206,7 @@ class Relay {
         yield* ctx.call(this.queue, 'publish', { id, body: event, group, isRequest: true }, { timeout: this.timeout });
         ctx.update((state) => state.sent++);
         ctx.count('sent');
+        ctx.announceMessage('finished', id);
         ctx.narrator?.say(`has published ${id} from the outbox`);
         return;
       } catch (error) {

@@ -20,6 +20,7 @@ export function deadLetter(state: QueueState, message: QueuedMessage, ctx: Queue
   ctx.note(`${message.id} is dead-lettered after ${message.attempts} deliveries`);
   state.dead.push(message);
   ctx.count('queue.dead-lettered');
+  ctx.announceMessage('dropped', message.id);
   ctx.signal(DEAD);
   return true;
 }

@@ -178,6 +178,7 @@ function* publish(given: PublishRequest, settings: Settings, ctx: QueueContext):
   const request = group === undefined ? given : { ...given, group, priority: 0 };
   yield* accepted(request, settings, ctx);
   yield* durable(settings, ctx);
+  ctx.announceMessage('stored', request.id);
   if (settings.fsync === 'never') ctx.narrator?.say(`acknowledges ${nameOf(request)} without fsync`);
   wakeConsumers(ctx);
 }
@@ -252,6 +253,7 @@ function accept(
   ctx.gauge('waiting', state.ready.length);
   measureLength(state, capacity, ctx);
   delay.enqueued(id, ctx);
+  ctx.announceMessage('enqueued', id);
   return true;
 }
 
@@ -358,6 +360,7 @@ function deliver(
   dequeue(state.ready, at);
   ctx.gauge('waiting', state.ready.length);
   delay.delivered(next.id, ctx);
+  ctx.announceMessage('taken', next.id);
   const message: QueuedMessage = { ...copyOf(next), attempts: next.attempts + 1 };
   ctx.narrator?.say(
     `delivers ${nameOf(next)} to ${consumer}${message.attempts > 1 ? ` again (attempt ${message.attempts})` : ''}`,

@@ -250,6 +250,7 @@ class Sender {
         yield* ctx.call(endpoint, 'ask', { op: 'do', key, operation: id, value: body as string }, { timeout });
       } else yield* ctx.call(endpoint, 'deliver', { id, key, body, signedAt: ctx.clock.wall }, { timeout });
       ctx.count('delivered');
+      ctx.announceMessage('finished', id);
       ctx.narrator?.say(`has delivered ${id} to ${endpoint.id}`);
       ctx.update((state) => {
         if (state.broken) return;
@@ -291,6 +292,7 @@ class Sender {
     const giveUp = (): void => JOURNAL.write(state, ctx, { kind: 'given-up', id });
     if (event.failed >= this.retry.attempts && unlessDiskFull(giveUp)) {
       ctx.count('given-up');
+      ctx.announceMessage('dropped', id);
       ctx.narrator?.say(`gives up on ${id} after attempt ${event.failed}`);
       return;
     }

@@ -4,6 +4,7 @@ import type { ClientRecovery } from '../../sim/check/client-recovery.ts';
 import type { UnsentRequests } from '../../sim/check/core/unsent-requests.ts';
 import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import { classKey } from '../../sim/history/request-classes.ts';
+import { hangLimit } from '../../sim/metrics/hang-limit.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import { loadedIntervalOf } from '../../sim/metrics/loaded-interval.ts';
 import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
@@ -43,7 +44,9 @@ export function summariseClients(
     const attemptsPerCall = metrics.attemptsPerCall(nodes);
     const recoveries = (result.recovery ?? []).filter(({ client }) => members.has(client));
     const recovery = groupRecovery(recoveries);
-    const endpoints = summariseEndpoints(own, recoveries, { load, latency });
+    const hungBefore = result.engine.reached - hangLimit(percentiles?.maxUs ?? 0);
+    const queuedSince = unsent.flatMap(({ every, first }) => (every === 0 ? first : []));
+    const endpoints = summariseEndpoints(own, recoveries, { load, latency, hungBefore });
     return {
       name,
       nodes,
@@ -53,6 +56,7 @@ export function summariseClients(
       offeredPerSecond: perSecond(requests.total - sum(own.map(({ afterLoad = 0 }) => afterLoad)), load),
       throughputPerSecond: perSecond(served, load),
       errorRate: requests.errors / requests.total,
+      ...countHung(own, hungBefore, queuedSince),
       ...(percentiles === undefined ? {} : { latency: percentiles }),
       ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
       ...(recovery === undefined ? {} : { recovery }),
@@ -70,6 +74,18 @@ export function countOutcomes(tallies: readonly OperationTally[], queued = 0): O
   const errors = sum([...causes.values()]);
   const total = sum(tallies.map(({ count }) => count)) + queued;
   return { total, ok, errors, open: total - ok - errors, errorsByCause: byFrequency([...causes]) };
+}
+
+/** Counts the open requests that were due before a time. */
+function countHung(
+  tallies: readonly OperationTally[],
+  before: number,
+  queuedSince: readonly number[] = [],
+): Pick<ClientSummary, 'hung'> {
+  const hung = [...tallies.flatMap(({ openSince = [] }) => openSince), ...queuedSince].filter(
+    (at) => at < before,
+  ).length;
+  return hung === 0 ? {} : { hung };
 }
 
 const byFrequency = (causes: readonly (readonly [string, number])[]): OutcomeCounts['errorsByCause'] =>
@@ -139,7 +155,7 @@ function groupRecovery(nodes: readonly ClientRecovery[]): RecoverySummary | unde
 function summariseEndpoints(
   tallies: readonly OperationTally[],
   recoveries: readonly ClientRecovery[],
-  group: Pick<Measured, 'load' | 'latency'>,
+  group: Pick<Measured, 'load' | 'latency'> & { readonly hungBefore: number },
 ): readonly EndpointSummary[] {
   const recoveryOf = new Map(recoveries.map((one) => [one.client, one]));
   const summaries = [...byKey(tallies.flatMap(({ endpoints = [] }) => endpoints))].map(([name, own]) => {
@@ -158,6 +174,7 @@ function summariseEndpoints(
       requests,
       throughputPerSecond: perSecond(served, group.load),
       errorRate: requests.errors / requests.total,
+      ...countHung(own, group.hungBefore),
       ...(latency === undefined ? {} : { latency }),
       ...(ofNodes.length === 0 ? {} : { recovery: worstRecovery(ofNodes) }),
     };

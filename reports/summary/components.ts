@@ -8,7 +8,7 @@ import { countOutcomes } from './clients.ts';
 import { hasLeader, hitRateOf, incomingLinks, isUneven, totalOf } from './incoming-load.ts';
 import { lifecycleOf, rolloutOf } from './lifecycle.ts';
 import { qualifiedName } from './limited-resources.ts';
-import { amountDuring, greatest, perSecond, type NodeMetrics } from './node-metrics.ts';
+import { amountDuring, greatest, latencySummary, perSecond, type NodeMetrics } from './node-metrics.ts';
 import { QUEUE_LIMIT, rejectionsOf } from './rejections.ts';
 import { meanQueueLength, rankOf, runningShare, summariseQueues, withoutSpares, workShare } from './resources.ts';
 import type { LoadedRun, MeasuredResource } from './resources.ts';
@@ -98,6 +98,7 @@ export function summariseComponents(
       ...(throughputs === undefined ? {} : { throughputPerSecond: sum(throughputs) }),
       ...busiestResource(role === 'replica' ? withoutStandbys(instances) : instances, run),
       ...(queue === undefined ? {} : { queue }),
+      ...completionOf(all, metrics),
       ...(cacheHitRate === undefined ? {} : { cacheHitRate }),
       ...(total > 0 && isUneven(comparable) && !hasLeader(result, nodes) && { isUneven: true }),
       ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
@@ -109,6 +110,14 @@ export function summariseComponents(
       ...(rollout === undefined ? {} : { rollout }),
     };
   });
+}
+
+function completionOf(nodes: readonly string[], metrics: NodeMetrics): Pick<ComponentSummary, 'completion'> {
+  const times = metrics.histogram(nodes, 'completion.time');
+  const time = latencySummary(times);
+  const unfinished = times.count - metrics.total(nodes, 'completion.finished');
+  const dropped = metrics.total(nodes, 'completion.dropped');
+  return time === undefined && dropped === 0 ? {} : { completion: { ...(time && { time }), unfinished, dropped } };
 }
 
 /** Returns a function that gives the throughput of each instance of a component, or undefined if it is not known. */

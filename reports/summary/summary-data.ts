@@ -53,6 +53,11 @@ export interface ClientSummary {
   readonly throughputPerSecond: number;
   /** The error rate, which is `requests.errors / requests.total`. */
   readonly errorRate: number;
+  /**
+   * The open requests that an availability check counts as failed, because they have waited for more than one second and
+   * twice as long as the slowest success. Absent if there is none.
+   */
+  readonly hung?: number;
   /** The latency of successful requests from their intended start. Absent if none succeeded. */
   readonly latency?: LatencySummary;
   /** The mean number of attempts per call (retry amplification). Absent if the client does not count its attempts. */
@@ -66,7 +71,7 @@ export interface ClientSummary {
 /** The requests of one client group to one endpoint. */
 export type EndpointSummary = Pick<
   ClientSummary,
-  'name' | 'requests' | 'throughputPerSecond' | 'errorRate' | 'latency' | 'recovery'
+  'name' | 'requests' | 'throughputPerSecond' | 'errorRate' | 'hung' | 'latency' | 'recovery'
 >;
 
 /** The use of a limited resource during the loaded interval. */
@@ -110,6 +115,15 @@ export interface QueueSummary {
   readonly waitingAtEnd: number;
   /** The age of the oldest message that had never been delivered when the run ended. Only message queues have it. */
   readonly oldestAgeUs?: Micros;
+}
+
+/** The time from the publish of a message to the end of its job, across redeliveries. */
+export interface CompletionSummary {
+  /** An unfinished job counts with its age. Absent if all jobs were dropped. */
+  readonly time?: LatencySummary;
+  readonly unfinished: number;
+  /** The messages that were dead-lettered, skipped or given up. */
+  readonly dropped: number;
 }
 
 export interface InstanceSummary {
@@ -168,6 +182,8 @@ export interface ComponentSummary {
   /** The instance with the highest utilisation of `resource`, if there are several instances. */
   readonly busiest?: { readonly node: string; readonly utilisation: number };
   readonly queue?: QueueSummary;
+  /** Only the queues of a design, and the consumers of its logs and outboxes, have it. */
+  readonly completion?: CompletionSummary;
   /** The fraction of lookups that were hits. A lookup that the cache did not answer is a miss. */
   readonly cacheHitRate?: number;
   /** Retry amplification of the outgoing calls that may be retried. */

@@ -12,6 +12,7 @@ import { QUEUE_LIMIT, RATE_LIMIT } from './rejections.ts';
 import type {
   Bottleneck,
   ClientSummary,
+  CompletionSummary,
   ComponentSummary,
   EndpointSummary,
   IdleAutoscaler,
@@ -73,7 +74,8 @@ const MAX_ENDPOINTS = 20;
 /** Returns the endpoints that get a row. If there are too many, those with the most errors do. */
 function shownEndpoints({ endpoints = [], requests }: ClientSummary): readonly EndpointSummary[] {
   if (endpoints[0]?.requests.total === requests.total) return [];
-  const worst = new Set(endpoints.toSorted((a, b) => b.errorRate - a.errorRate).slice(0, MAX_ENDPOINTS));
+  const badShare = (one: EndpointSummary): number => one.errorRate + (one.hung ?? 0) / one.requests.total;
+  const worst = new Set(endpoints.toSorted((a, b) => badShare(b) - badShare(a)).slice(0, MAX_ENDPOINTS));
   return endpoints.filter((one) => worst.has(one));
 }
 
@@ -86,6 +88,7 @@ function requestCells(
     grouped(requests.total),
     rate(rates.throughputPerSecond),
     percent(rates.errorRate),
+    cell(rates.hung, (hung) => percent(hung / requests.total)),
     ...(['meanUs', 'p50Us', 'p95Us', 'p99Us', 'maxUs'] as const).map((field) => cell(latency?.[field], duration)),
     cell(attempts, times),
     cell(recovery?.longestOutageUs, time),
@@ -104,6 +107,7 @@ export function clientTable({ clients, staleness = [], declined = [] }: RunSumma
     'requests',
     'throughput',
     'errors',
+    'hung',
     'mean',
     'p50',
     'p95',
@@ -249,6 +253,16 @@ export function imbalanceNotes({ name, instances, isUneven, jobs }: ComponentSum
   return [`${name}: ${most} of the ${items}, and ${least}; an even share is ${busy(1 / instances.length)}`];
 }
 
+function completionText({ time, unfinished, dropped }: CompletionSummary): string {
+  return [
+    ...(time === undefined
+      ? []
+      : [`completion time mean ${duration(time.meanUs)}, p99 ${duration(time.p99Us)}, max ${duration(time.maxUs)}`]),
+    ...(unfinished > 0 ? [`${counted(unfinished, 'job')} unfinished`] : []),
+    ...(dropped > 0 ? [`${counted(dropped, 'job')} dead-lettered or dropped`] : []),
+  ].join('; ');
+}
+
 function componentNotes({
   name,
   role,
@@ -257,6 +271,7 @@ function componentNotes({
   queue,
   rejected,
   jobs,
+  completion,
   exceededPollIntervals: exceeded = 0,
 }: ComponentSummary): readonly string[] {
   const notes: string[] = [];
@@ -271,6 +286,7 @@ function componentNotes({
     const outcome = jobs.ok < jobs.total ? `: ${outcomeText(jobs)}` : isStuck ? ', none committed' : ', all ok';
     notes.push(counted(jobs.total, 'background job') + outcome);
   }
+  if (completion !== undefined) notes.push(completionText(completion));
   if (exceeded > 0) {
     const left = `members exceeded max poll interval ${counted(exceeded, 'time')}, and lost their partitions`;
     notes.push(isStuck ? `the group is stuck: ${left}` : left);

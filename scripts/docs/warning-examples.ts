@@ -120,6 +120,17 @@ const OBJECTIVES: readonly WarningExample[] = [
     fix: ['p90 < 300ms', 'p90 < 300ms, p90 < 1s for api.export'],
   },
   {
+    code: 'late-completion',
+    meaning:
+      'A `queue delay` check holds, but more jobs than it allows finish far later: their successful attempt starts after twice the limit, or they take longer than twice the limit plus 20 times the median job. A `completion time` check replaces it.',
+    components: [
+      'api: { type: queue, visibility timeout: 3s }',
+      'mailers: { type: workers, queue: api, error rate: 5% }',
+    ],
+    checks: 'queue delay < 1s',
+    fix: ['queue delay < 1s', 'completion time < 10s'],
+  },
+  {
     code: 'short-run',
     meaning:
       'The run has [too few requests](check-behaviour.md#too-few-requests) for an SLO, ends before a peak or during a release, or is too large for the [longer run](check-behaviour.md#steady-state) that its end calls for.',
@@ -171,6 +182,16 @@ const FLAWS: readonly WarningExample[] = [
     components: ['api: { type: server, zones: a, calls: db }', 'db: { type: kv store }'],
     faults: '{ zone outage: a, at: 3s, for: 300ms }',
     fix: ['kv store', 'kv store, zones: a'],
+  },
+  {
+    code: 'distant-instances',
+    meaning: 'Clients take turns among the instances of all regions, although their own region has one.',
+    components: [
+      'visitors: { type: clients, rate: 20/s, region: eu, calls: edge }',
+      'edge: { type: cdn, instances: 2, region: [eu, us], calls: api }',
+      'api: { type: server, region: us }',
+    ],
+    fix: ['calls: edge', 'calls: { edge: { prefer: same region } }'],
   },
   {
     code: 'oversized-pools',

@@ -8,14 +8,16 @@
  */
 import { numberWithin } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { s, type Micros } from '../base/time.ts';
+import type { Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
+import { hangLimit, MIN_HANG } from '../metrics/hang-limit.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import { firstErrorOf, percentText, reaches } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
 import {
+  citeOnset,
   SloWindows,
   windowOf,
   windowProblem,
@@ -139,9 +141,6 @@ const outcomeCheck = (objective: Objective): Check => ({
   },
 });
 
-/** A request without an outcome never counts as failed before it has waited this long. */
-const MIN_HANG: Micros = s(1);
-
 class Outcomes {
   ok = 0;
   failed = 0;
@@ -165,8 +164,8 @@ class Outcomes {
     const waited = Math.min(request.completedAt, this.end) - from;
     this.course?.addRequest(request, from, request.outcome === 'fail' || request.outcome === 'info');
     if (request.outcome !== 'pending') {
-      this.windows?.add(from, request.outcome !== 'ok', request);
-      this.breach.add(from, request.outcome === 'ok' ? undefined : request);
+      const hasFailed = request.outcome !== 'ok';
+      (this.windows ?? this.breach).add(from, hasFailed ? request : undefined, request.completedAt, hasFailed);
     }
     if (request.outcome === 'ok') {
       this.ok++;
@@ -177,22 +176,20 @@ class Outcomes {
 }
 
 /** Counts the requests that failed, hung or were never sent: in the worst window, or else in the whole run. */
-function countErrors({ sink, requests = [] }: Folded<Outcomes>, budget: number, view: RunView): SloCounts {
-  const limit = Math.max(MIN_HANG, 2 * sink.slowest);
+function countErrors({ sink, requests = [] }: Folded<Outcomes>, view: RunView): SloCounts {
+  const limit = hangLimit(sink.slowest);
   let unanswered = 0;
   const addWait = (from: Micros, waited: Micros): void => {
     if (waited <= limit) return;
     unanswered++;
-    sink.windows?.add(from, true);
+    (sink.windows ?? sink.breach).addUnanswered(from);
   };
   for (const { from, waited } of sink.waits) addWait(from, waited);
   for (const { first, every, count, until } of view.neverBegun(limit, requests))
     for (let i = 0; i < count; i++) addWait(first + i * every, until - (first + i * every));
   const text = unanswered === 0 ? '' : ` (${unanswered} got no response or were never sent)`;
   const bad = sink.failed + unanswered;
-  const examples = sink.breach.firstMisses(budget);
-  const whole = { total: sink.ok + bad, bad, failed: sink.failed, examples, from: view.end, text };
-  return sink.windows?.worst() ?? whole;
+  return sink.windows?.worst() ?? { total: sink.ok + bad, bad, failed: sink.failed, text };
 }
 
 function evaluate(objective: Objective, folded: Folded<Outcomes>, view: RunView): Verdict {
@@ -201,7 +198,7 @@ function evaluate(objective: Objective, folded: Folded<Outcomes>, view: RunView)
   if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
   const isAvailability = comparison === '>=';
   const budget = isAvailability ? 1 - threshold : threshold;
-  const { bad: errors, total, examples, from, text } = countErrors(folded, budget, view);
+  const { bad: errors, total, text } = countErrors(folded, view);
   if (total === 0) return { ...notEvaluated({ name, kind: 'slo' }, 'no request had an outcome'), irrelevant: true };
   const value = (isAvailability ? total - errors : errors) / total;
   const measured = {
@@ -218,10 +215,10 @@ function evaluate(objective: Objective, folded: Folded<Outcomes>, view: RunView)
   if (isAvailability ? reaches(value, threshold, exclusive) : reaches(threshold, value, exclusive))
     return inSteadyState(view, { ...base, status: 'held', message }, folded.sink.course, { budget });
   const sentence = `${message}; the SLO is ${goal}${windowText(window)}`;
-  view.cite?.(examples);
+  const { at, examples } = citeOnset(folded.sink.windows ?? folded.sink.breach, budget, view);
   const witness = {
     sentence,
-    at: examples[0]?.invokedAt ?? from,
+    at,
     operations: examples.map(({ id }) => id),
     facts: { errors, requests: total, ...firstErrorOf(examples) },
   };

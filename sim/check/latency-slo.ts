@@ -17,6 +17,7 @@ import { notEvaluated } from './core/not-evaluated.ts';
 import { firstErrorOf, percentText, reaches } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
 import {
+  citeOnset,
   SloWindows,
   windowOf,
   windowProblem,
@@ -128,31 +129,26 @@ class LateRequests {
     if (!this.isDue(from) || (isInTime && request.outcome === 'pending')) return;
     this.due++;
     const isLate = !isInTime || request.outcome !== 'ok';
-    this.windows?.add(from, isLate, request);
-    this.breach.add(from, isLate ? request : undefined);
-    if (!isLate) return;
-    if (request.outcome !== 'ok' && request.outcome !== 'pending') this.failed++;
-    this.late++;
+    const hasFailed = request.outcome !== 'ok' && request.outcome !== 'pending';
+    const missedAt = Math.max(request.invokedAt, Math.min(request.completedAt, from + this.within));
+    (this.windows ?? this.breach).add(from, isLate ? request : undefined, missedAt, hasFailed);
+    if (hasFailed) this.failed++;
+    if (isLate) this.late++;
   }
 }
 
 /** Counts the requests that were late or never sent: in the worst window, or else in the whole run. */
-function countLate(
-  { sink, requests: kept = [] }: Folded<LateRequests>,
-  { within, share }: Target,
-  view: RunView,
-): SloCounts {
+function countLate({ sink, requests: kept = [] }: Folded<LateRequests>, { within }: Target, view: RunView): SloCounts {
   let missing = 0;
   for (const { first, every, count } of view.neverBegun(within, kept))
     for (let i = 0; i < count; i++) {
       if (!sink.isDue(first + i * every)) continue;
       missing++;
-      sink.windows?.add(first + i * every, true);
+      (sink.windows ?? sink.breach).addUnanswered(first + i * every);
     }
   const text = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
   const { due, late, failed } = sink;
-  const examples = sink.breach.firstMisses(1 - share);
-  return sink.windows?.worst() ?? { total: due + missing, bad: late + missing, failed, examples, from: view.end, text };
+  return sink.windows?.worst() ?? { total: due + missing, bad: late + missing, failed, text };
 }
 
 function evaluate(target: Target, folded: Folded<LateRequests>, view: RunView): Verdict {
@@ -160,7 +156,7 @@ function evaluate(target: Target, folded: Folded<LateRequests>, view: RunView): 
   const base = { check: name, kind: 'slo' } as const;
   const problem = windowProblem(window, view.end);
   if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
-  const { total: requests, bad: late, failed, examples, from, text } = countLate(folded, target, view);
+  const { total: requests, bad: late, failed, text } = countLate(folded, target, view);
   if (requests === 0)
     return { ...notEvaluated({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
   const reached = (requests - late) / requests;
@@ -183,10 +179,10 @@ function evaluate(target: Target, folded: Folded<LateRequests>, view: RunView): 
   // The percentiles of a summary leave out failed requests, so they can all be below the limit.
   const causes = failed === 0 && view.measures === undefined ? '' : ` (${failed} failed, ${late - failed} too slow)`;
   const sentence = `${message}${causes}; the SLO is ${percentText(share)}${windowText(window)}`;
-  view.cite?.(examples);
+  const { at, examples } = citeOnset(folded.sink.windows ?? folded.sink.breach, 1 - share, view);
   const witness = {
     sentence,
-    at: examples[0]?.invokedAt ?? from,
+    at,
     operations: examples.map(({ id }) => id),
     facts: { late, requests, share: reached, ...firstErrorOf(examples) },
   };

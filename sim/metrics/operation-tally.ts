@@ -31,6 +31,8 @@ export interface OperationTally extends RequestSpan {
    * started, and for jobs, those before the first or after the last request of any user.
    */
   readonly outsideLoad: readonly Micros[];
+  /** The times at which the requests without an outcome were due. Absent if there is none. */
+  readonly openSince?: readonly Micros[];
   /** The same totals for each endpoint that the requests name. Absent if they name none. */
   readonly endpoints?: readonly (readonly [endpoint: string, tally: OperationTally])[];
 }
@@ -62,6 +64,7 @@ class Tally {
   /** For jobs, the span of all user requests. */
   private readonly users: Span | undefined;
   private outsideLoad: Micros[] = [];
+  private readonly openSince: Micros[] = [];
   private readonly endpoints = new Map<string, Tally>();
   private filterAt = FIRST_FILTER;
 
@@ -89,7 +92,7 @@ class Tally {
     } else if (outcome !== 'pending') {
       const cause = request.error ?? (outcome === 'fail' ? 'failed' : 'unknown outcome');
       this.errors.set(cause, (this.errors.get(cause) ?? 0) + 1);
-    }
+    } else if (this.users === undefined) this.openSince.push(start);
   }
 
   private filter(): void {
@@ -115,6 +118,7 @@ class Tally {
       latency: this.latency.toJSON(),
       keys: [...this.keys],
       outsideLoad: this.outsideLoad,
+      ...(this.openSince.length === 0 ? {} : { openSince: this.openSince }),
       ...(this.endpoints.size === 0
         ? {}
         : { endpoints: [...this.endpoints].map(([name, one]) => [name, one.toJSON(node)] as const) }),

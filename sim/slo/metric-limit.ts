@@ -16,7 +16,7 @@ export interface Objective {
 }
 
 /** Returns true if the metric is a duration in µs. */
-export const isDuration = (name: string): boolean => /(^|\/)latency\./.test(name);
+export const isDuration = (name: string): boolean => /(^|\/)(latency|completion\.time)\./.test(name);
 
 export const isRatio = (name: string): boolean => /^(?:ok|fail|info)$|\/availability$/.test(name);
 

@@ -35,8 +35,9 @@ export type SideCallObserver = (call: SideCall) => (error?: string) => void;
 
 /**
  * A log or an outbox has `stored` a message, or a consumer has `taken` it and begins to process it. Either can be repeated.
+ * A queue has `enqueued` a message before it is durable. A job is `finished`, or `dropped` after its last attempt.
  * A leaderless store has `read` a value that a write is about to replace.
  */
-export type MessageEvent = 'stored' | 'taken' | 'read';
+export type MessageEvent = 'enqueued' | 'stored' | 'taken' | 'finished' | 'dropped' | 'read';
 
 export type MessageObserver = (event: MessageEvent, id: string, type: string | undefined, key?: string) => void;

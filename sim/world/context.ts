@@ -401,7 +401,7 @@ export class Context<S = unknown> {
   }
 
   /**
-   * Tells observers that this node has stored a message for its consumers, or takes one to process it.
+   * Tells observers about the progress of a message at this node.
    * @internal
    */
   announceMessage(event: MessageEvent, id: string, type?: string, key?: string): void {

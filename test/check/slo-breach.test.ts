@@ -3,10 +3,10 @@ import { expect, test } from '@jest/globals';
 import { SloBreach } from '../../sim/check/core/slo-breach.ts';
 
 /** Returns the first reported miss of 10,000 items, one for each unit of time. */
-function firstMiss(budget, isMissed) {
+function firstMiss(share, isMissed, faults = []) {
   const breach = new SloBreach(10_000);
   for (let at = 0; at < 10_000; at++) breach.add(at, isMissed(at) ? at : undefined);
-  return breach.firstMisses(budget)[0];
+  return breach.onset({ share, faults: faults.map((at) => ({ at })) }).misses[0]?.item;
 }
 
 const between = (at, from, to) => at >= from && at < to;
@@ -22,4 +22,19 @@ test.each([
   ['nothing is missed', 0.01, () => false, undefined],
 ])('%s', (_, budget, isMissed, expected) => {
   expect(firstMiss(budget, isMissed)).toBe(expected);
+});
+
+const coldStart = (at) => at < 300;
+
+test.each([
+  ['a cold start is within the budget', (at) => coldStart(at) || between(at, 800, 1200), [800], 800],
+  ['the fault is permanent', (at) => coldStart(at) || at >= 500, [500], 500],
+  ['two faults are needed', (at) => coldStart(at) || between(at, 800, 1200), [0, 800], 800],
+  ['a later fault changes nothing', (at) => coldStart(at) || between(at, 800, 1200), [800, 900], 800],
+  ['the cold start alone breaks the budget', (at) => at < 600 || between(at, 800, 1200), [800], 0],
+  ['the fault is in the middle of a cold start', (at) => at < 600, [300], 0],
+  ['the misses are as frequent without the fault', (at) => at % 10 === 3, [800], 3],
+  ['the fault only adds to a steady excess', (at) => at % 10 === 3 || between(at, 800, 900), [800], 3],
+])('with a budget of 5 %%, %s', (_, isMissed, faults, expected) => {
+  expect(firstMiss(0.05, isMissed, faults)).toBe(expected);
 });

@@ -11,7 +11,8 @@ test('the worst window is the first with the highest fraction of bad requests', 
   const request = fc.record({ at: fc.nat(30), isBad: fc.boolean(), outcome: fc.constantFrom('ok', 'fail', 'info') });
   const property = fc.property(fc.array(request, { minLength: 1 }), (requests) => {
     const windows = new SloWindows(10);
-    for (const one of requests) windows.add(one.at, one.isBad, one);
+    for (const one of requests)
+      windows.add(one.at, one.isBad ? one : undefined, one.at, one.isBad && one.outcome !== 'ok');
     const times = requests.map(({ at }) => at);
     let worst;
     for (let from = Math.min(...times); worst === undefined || from + 9 <= Math.max(...times); from++) {

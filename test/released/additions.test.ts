@@ -4,12 +4,18 @@ import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { exportedNames, missing, releasedEntries } from './surface.ts';
 
+const OF_DESIGNS = 'completionMeter completionTime CompletionTimeOptions JobSource'.split(' ');
+
 /** The new names, by subpath. */
 const UNRELEASED = {
   orrery: [
     ...'exercise ExerciseSpec ExerciseTools Actions CallArguments Fake FakeOptions FakeStore StoreOptions'.split(' '),
     ...'ServerSocket UpgradeRequest WebServer'.split(' '),
   ],
+  'orrery/design': OF_DESIGNS,
+  // These old subpaths repeat the exports of `orrery/design`.
+  'orrery/models': OF_DESIGNS,
+  'orrery/models/documents': OF_DESIGNS,
 };
 
 const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));

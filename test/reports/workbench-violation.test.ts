@@ -45,7 +45,8 @@ const QUEUED = `
   bank: { type: payment service, idempotency keys: ignored }
 faults: [{ crash: mail, at: 4s, for: 1s }]
 checks:
-  { message order: per key, messages: never lost, effects: exactly once, payments: charged once, queue delay: p99 < 10ms }`;
+  { message order: per key, messages: never lost, effects: exactly once, payments: charged once, queue delay: p99 < 10ms,
+    completion time: p99 < 100ms }`;
 const LIMITED = `
   users: { type: clients, rate: 40/s, calls: lb }
   lb: { type: load balancer, calls: gate }
@@ -92,6 +93,7 @@ const CASES = {
   effects: [QUEUED, /Duplicated/, /(\d+) requests/],
   payments: [QUEUED, /Duplicated/, /(\d+) requests/],
   'queue delay': [QUEUED, /Wait/],
+  'completion time': [QUEUED, /Completion/],
   'rate limit': [LIMITED, /Admitted/],
   locks: [LOCKED, /former holders/],
   pages: [LISTED, /First violation/],

@@ -5,20 +5,9 @@
 import { ln } from '../../base/maths.ts';
 import type { Micros } from '../../base/time.ts';
 import { WITNESS_SIZE } from './ratio.ts';
+import { afterNeededFault, MissBin, type Budget, type Miss, type Onset } from './slo-onset.ts';
 
 const BINS = 256;
-
-interface Miss<T> {
-  /** The number of items in its bin before it. */
-  readonly position: number;
-  readonly item: T;
-}
-
-interface Bin<T> {
-  total: number;
-  missed: number;
-  readonly misses: Miss<T>[];
-}
 
 /** A period from the bin `first`. `excess` counts its misses beyond the usual rate. */
 interface Period {
@@ -29,7 +18,7 @@ interface Period {
 
 export class SloBreach<T> {
   private readonly end: Micros;
-  private readonly bins: (Bin<T> | undefined)[] = [];
+  private readonly bins: (MissBin<T> | undefined)[] = [];
   private total = 0;
   private missed = 0;
 
@@ -37,36 +26,45 @@ export class SloBreach<T> {
     this.end = Math.max(1, end);
   }
 
-  /** Counts an item that started at `at`. `miss` stands for it if it missed the objective. */
-  add(at: Micros, miss: T | undefined): void {
-    const index = Math.max(0, Math.min(BINS - 1, Math.floor((at * BINS) / this.end)));
-    const bin = (this.bins[index] ??= { total: 0, missed: 0, misses: [] });
-    if (miss !== undefined) {
-      if (bin.missed++ < WITNESS_SIZE) bin.misses.push({ position: bin.total, item: miss });
-      this.missed++;
-    }
-    bin.total++;
+  /** Counts an item that started at `at`. `miss` stands for it if it missed the objective, which it did at `missedAt`. */
+  add(at: Micros, miss: T | undefined, missedAt = at): void {
+    this.binAt(at).add(miss, missedAt);
+    if (miss !== undefined) this.missed++;
     this.total++;
+  }
+
+  /** Counts a request that hung or was never sent. */
+  addUnanswered(at: Micros): void {
+    this.binAt(at).unanswered++;
+  }
+
+  /** Returns the first misses of the period that breaks the budget, and none from before a fault that this needs. */
+  onset(budget: Budget): Onset<T> {
+    const bins = this.bins.filter((bin) => bin !== undefined);
+    return afterNeededFault({ misses: this.firstMisses(budget.share), at: this.end }, bins, bins, budget);
+  }
+
+  private binAt(at: Micros): MissBin<T> {
+    const index = Math.max(0, Math.min(BINS - 1, Math.floor((at * BINS) / this.end)));
+    return (this.bins[index] ??= new MissBin(((index + 1) * this.end) / BINS));
   }
 
   /**
    * Returns the first misses from the start of the first period that spends the whole `budget`, the share of items that
    * may miss. If none does so alone, they are from the worst period.
    */
-  firstMisses(budget: number): readonly T[] {
+  private firstMisses(budget: number): readonly Miss<T>[] {
     const overall = this.missed / this.total;
     // The logarithmic mean of two rates separates them best.
     const usual = overall > budget ? (overall - budget) / ln(overall / budget) : 0;
     const periods = this.periodsAbove(usual);
     const period =
       periods.find(({ missed }) => missed > budget * this.total) ?? periods.toSorted((a, b) => b.excess - a.excess)[0];
-    const [opening, ...later] = this.bins.slice(period?.first ?? 0).filter((bin) => bin !== undefined);
+    const [opening, ...later] = this.bins.slice(period?.first ?? 0).flatMap((bin) => (bin?.total ? bin : []));
     const misses = opening?.misses ?? [];
     // The first bin can also have a stray miss from just before the period.
     const start = misses.findIndex(({ position }, i) => ((misses[i + 1]?.position ?? 0) - position) * usual <= 1);
-    return [...misses.slice(start), ...later.flatMap((bin) => bin.misses)]
-      .slice(0, WITNESS_SIZE)
-      .map(({ item }) => item);
+    return [...misses.slice(start), ...later.flatMap((bin) => bin.misses)].slice(0, WITNESS_SIZE);
   }
 
   /** Returns the rises of the misses beyond `rate`, each up to its peak. */
@@ -76,7 +74,7 @@ export class SloBreach<T> {
     let excess = 0;
     let missed = 0;
     for (const [index, bin] of this.bins.entries()) {
-      if (bin === undefined) continue;
+      if (bin === undefined || bin.total === 0) continue;
       excess += bin.missed - rate * bin.total;
       missed += bin.missed;
       if (excess <= 0) {

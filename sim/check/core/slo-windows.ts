@@ -1,6 +1,8 @@
 /** Finds the worst period for an SLO that applies to every window of a given length. The window slides in steps of a tenth of its length. */
 import { durationText, parsePeriod, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
+import type { RunView } from './check.ts';
+import { afterNeededFault, MissBin, type Budget, type Onset } from './slo-onset.ts';
 
 export interface WindowOption {
   /**
@@ -23,59 +25,81 @@ export const windowProblem = (window: Micros | undefined, end: Micros): string |
     ? `the window of ${durationText(window)} is longer than the run; shorten it, or lengthen the run`
     : undefined;
 
-interface WindowStep {
-  total: number;
-  bad: number;
-  failed: number;
-  firstBad: Operation | undefined;
-}
-
-/** The requests of one window, or of a whole run. */
+/** The items of one window, or of a whole run. */
 export interface SloCounts {
   readonly total: number;
   readonly bad: number;
   /** The bad requests that ended with an error. */
   readonly failed: number;
-  /** The time of a violation without examples: the start of the window, or the end of the run. */
-  readonly from: Micros;
   /** The period in words, or another note for the message, with a leading space. */
   readonly text: string;
-  /** Some of its bad requests, in the order of their start. */
-  readonly examples: readonly Operation[];
+}
+
+/**
+ * Returns the first bad requests and the time of their witness. A report finds the failure of a request from its start.
+ * Calls are not in the history, so they are dated by their failure.
+ */
+export function citeOnset(
+  requests: Pick<SloWindows, 'onset'>,
+  share: number,
+  view: RunView,
+): { at: Micros; examples: readonly Operation[] } {
+  const { misses, at } = requests.onset({ share, faults: view.faults });
+  const examples = misses.map(({ item }) => item);
+  view.cite?.(examples);
+  return { at: (view.measures === undefined ? examples[0]?.invokedAt : misses[0]?.at) ?? at, examples };
+}
+
+class WindowStep<T> extends MissBin<T> {
+  failed = 0;
+}
+
+interface Window<T> extends SloCounts {
+  readonly from: Micros;
+  readonly steps: readonly WindowStep<T>[];
 }
 
 const STEPS = 10;
 
-export class SloWindows {
+export class SloWindows<T = Operation> {
   private readonly length: Micros;
-  /** Only the steps with requests, by their number. */
-  private readonly steps = new Map<number, WindowStep>();
+  /** Only the steps with items, by their number. */
+  private readonly steps = new Map<number, WindowStep<T>>();
 
   constructor(length: Micros) {
     this.length = length;
   }
 
-  /** Counts a request that started at `at`. Requests may come in any order. */
-  add(at: Micros, isBad: boolean, request?: Operation): void {
-    const number = Math.floor((at * STEPS) / this.length);
-    let step = this.steps.get(number);
-    if (step === undefined) this.steps.set(number, (step = { total: 0, bad: 0, failed: 0, firstBad: undefined }));
-    step.total++;
-    if (!isBad) return;
-    step.bad++;
-    if (request?.outcome === 'fail' || request?.outcome === 'info') step.failed++;
-    step.firstBad ??= request;
+  /** Counts an item as `SloBreach` does. Items may come in any order. `hasFailed` is true if it ended with an error. */
+  add(at: Micros, miss: T | undefined, missedAt = at, hasFailed = false): void {
+    const step = this.stepAt(at);
+    step.add(miss, missedAt);
+    if (hasFailed) step.failed++;
   }
 
-  /** Returns the first window with the highest fraction of bad requests. Windows do not extend beyond the load, unless it is shorter. */
-  worst(): SloCounts {
+  /** Counts a request that hung or was never sent. */
+  addUnanswered(at: Micros): void {
+    this.stepAt(at).unanswered++;
+  }
+
+  /** Returns the first misses of the worst window, and none from before a fault that it needs to break the budget. */
+  onset(budget: Budget): Onset<T> {
+    const { from, steps } = this.worst();
+    const all = [...this.steps.values()].sort((a, b) => a.to - b.to);
+    const misses = steps.flatMap((step) => step.misses[0] ?? []);
+    return afterNeededFault({ misses, at: misses[0]?.at ?? from }, steps, all, budget);
+  }
+
+  /** Returns the first window with the highest fraction of bad items. Windows do not extend beyond the load, unless it is shorter. */
+  worst(): Window<T> {
     const numbers = [...this.steps.keys()].sort((a, b) => a - b);
     const [first = 0] = numbers;
     const lastStart = Math.max(first, (numbers.at(-1) ?? 0) - STEPS + 1);
     let worst = this.windowAt(first);
     let next = first + 1;
     for (const number of numbers) {
-      if (this.steps.get(number)?.bad === 0) continue;
+      const step = this.steps.get(number);
+      if (step?.missed === 0 && step.unanswered === 0) continue;
       for (next = Math.max(next, number - STEPS + 1); next <= Math.min(number, lastStart); next++) {
         const window = this.windowAt(next);
         if (window.bad * worst.total > worst.bad * window.total) worst = window;
@@ -84,14 +108,21 @@ export class SloWindows {
     return { ...worst, text: ` from ${durationText(worst.from)} to ${durationText(worst.from + this.length)}` };
   }
 
-  private windowAt(start: number): Omit<SloCounts, 'text'> {
+  private stepAt(at: Micros): WindowStep<T> {
+    const number = Math.floor((at * STEPS) / this.length);
+    let step = this.steps.get(number);
+    if (step === undefined) this.steps.set(number, (step = new WindowStep(((number + 1) * this.length) / STEPS)));
+    return step;
+  }
+
+  private windowAt(start: number): Omit<Window<T>, 'text'> {
     const steps = Array.from({ length: STEPS }, (_, i) => this.steps.get(start + i) ?? []).flat();
     return {
-      total: steps.reduce((sum, { total }) => sum + total, 0),
-      bad: steps.reduce((sum, { bad }) => sum + bad, 0),
+      total: steps.reduce((sum, { total, unanswered }) => sum + total + unanswered, 0),
+      bad: steps.reduce((sum, { missed, unanswered }) => sum + missed + unanswered, 0),
       failed: steps.reduce((sum, { failed }) => sum + failed, 0),
       from: Math.round((start * this.length) / STEPS),
-      examples: steps.flatMap(({ firstBad }) => firstBad ?? []),
+      steps,
     };
   }
 }

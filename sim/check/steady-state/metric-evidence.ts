@@ -7,7 +7,7 @@ import { SloCourse, type SloEvidence } from '../core/slo-course.ts';
 import { isBacklogGauge } from './backlog-trend.ts';
 
 /** The metrics of a node that grow with its backlog, such as `cpu.queue.max` and `queue.delay.p99`. */
-const OF_BACKLOG = /(^|\.)(queue|waiting|wait|delay|lag|undelivered)\.[^.]+$/;
+const OF_BACKLOG = /(^|\.)(queue|waiting|wait|delay|lag|undelivered|completion\.time)\.[^.]+$/;
 const OF_REQUESTS = /^(ok|fail|info|availability|goodput|throughput|latency\..*)$/;
 
 function partsOf({ figure }: Objective): { readonly scope: string; readonly metric: string } {

@@ -121,6 +121,10 @@ export const SECTION_WITNESSES: Witnesses = {
       '50% within 1us, 50% within 1s',
       'db: { type: queue }, crew: { type: workers, queue: db, service time: 60ms }',
     ],
+    'completion time': [
+      '50% within 1us, 50% within 1s',
+      'db: { type: queue }, crew: { type: workers, queue: db, service time: 60ms }',
+    ],
     'replication lag': ['50% within 1us, 50% within 1s', 'db: { replicas: 1 }'],
     metrics: ['goodput >= 1, goodput >= 9000'],
     writes: ['null, never lost'],

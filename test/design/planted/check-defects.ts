@@ -339,6 +339,15 @@ const queueDelay: Planner = (b) => {
   };
 };
 
+const completionTime: Planner = (b) => {
+  const { defects } = queueDelay(b);
+  return {
+    target: '< 300ms',
+    defects,
+    isHarmed: (run) => oracle.completionTimes(run).some((time) => time > 300_000),
+  };
+};
+
 const replicationLag: Planner = (b) => {
   b.connect(b.add('kv store', { replicas: '1, async' }, 'target'), ALL_ROUTES);
   return {
@@ -363,6 +372,7 @@ export const PLANNERS: Record<string, Planner> = {
   availability: slo('95%', 0.95),
   'error rate': slo('<= 10%', 0.9),
   'queue delay': queueDelay,
+  'completion time': completionTime,
   'replication lag': replicationLag,
   writes: anyOf(storedWrites, storedWrites, storedWrites, committedWrites),
   reads,

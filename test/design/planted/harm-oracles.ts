@@ -234,6 +234,16 @@ export const queueDelays = (recording) =>
     );
   });
 
+/** The time from the arrival of each message at `target` to the end of its first successful job. */
+export const completionTimes = (recording) =>
+  recording.acknowledgedBy('target').map(({ operation }) => {
+    const jobs = recording.result.operations.filter(
+      ({ f, key, input, outcome }) => f === 'process' && key === 'target' && input === operation && outcome === 'ok',
+    );
+    const publishes = recording.callsTo('target').filter((call) => call.operation === operation && call.replied);
+    return earliest(jobs, 'completedAt') - earliest(publishes, 'arrived');
+  });
+
 /** The time from the acknowledgement of each write to its arrival in the log of the replica. */
 export const replicationLags = (recording) =>
   recording.acknowledgedBy('target').map((write) => {
