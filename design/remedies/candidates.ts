@@ -1,108 +1,23 @@
 /** Derives the changes of single fields to try, the most promising first. Nothing here runs a simulation. */
-import { sum } from '../../sim/base/collections.ts';
-import { ConfigError, s } from '../../sim/index.ts';
+import { ConfigError } from '../../sim/index.ts';
 import type { Change } from '../../sim/internal.ts';
 import type { Design, Values } from '../core/design.ts';
-import { FOREVER } from '../core/special-values.ts';
-import { timeText } from '../core/uncertainty.ts';
-import { paramName, pathOf } from '../language/field-address.ts';
-import { scaleOf } from '../language/field-scale.ts';
+import { paramName } from '../language/field-address.ts';
 import { withParams } from '../language/overrides.ts';
 import { typedComponents } from '../language/topology.ts';
 import { problemsWithParams, warningsWithParams } from '../validation/validate.ts';
-import type { Figures } from './figures.ts';
+import { isNodeOf, type Figures } from './figures.ts';
+import { optionsFor, variantsOf, type Option } from './options.ts';
 import { decidedFields, type DecidedField } from './owners.ts';
+import { Diagnosis, STANDING } from './standing.ts';
 
-export interface Candidate extends Change {
+export interface Candidate extends Change, Option {
   readonly decided: DecidedField;
   /** Whether the field usually helps with the kind of check that failed. */
   readonly isOnTopic: boolean;
-  /** For a number, its ratio to the present one. */
-  readonly factor?: number;
-  /** Lower values are tried sooner. */
-  readonly priority: number;
+  /** A value of `STANDING`. */
+  readonly standing: number;
 }
-
-type Option = Omit<Candidate, 'param' | 'decided' | 'isOnTopic'>;
-
-/** The factors for a number, each with the delay of its trial. Capacity doubles first, because it costs money. */
-const STEPS = {
-  tuned: [
-    [4, 0],
-    [2, 1.5],
-    [16, 3],
-  ],
-  capacity: [
-    [2, 0],
-    [4, 3],
-  ],
-} as const;
-
-const MEBIBYTE = 2 ** 20;
-
-/** Returns the number for a field that has none. */
-function startOf({ address, decision: { start } }: DecidedField, { calm, p99Us, rates }: Figures): number | undefined {
-  const latency = calm.p99Us || p99Us;
-  if (start === 'latency') return 2 * latency;
-  if (start !== 'in progress') return start;
-  const own = Object.entries(rates).filter(([node]) => isNodeOf(node, address.part));
-  // Little's law, with room for bursts.
-  return Math.max(4, (2 * latency * sum(own.map(([, rate]) => rate))) / (1e6 * Math.max(1, own.length)));
-}
-
-/** Returns the present number of a field, and a function that writes another. Undefined if the field is no quantity. */
-function quantityOf({
-  field: { type },
-  value,
-}: DecidedField): { readonly now: number; textOf(amount: number): string } | undefined {
-  const now = typeof value === 'number' && value < FOREVER ? value : 0;
-  if (type.parse('1Mi') === MEBIBYTE) return { now, textOf: (amount) => `${Math.round(amount / MEBIBYTE)}Mi` };
-  const rounded = (amount: number): number => Math.max(1, Math.round(Number(amount.toPrecision(2))));
-  if (type.parse('1s') === s(1)) return { now, textOf: (amount) => timeText(rounded(amount)) };
-  const scale = scaleOf(type, value);
-  const hasOwnUnit = scale?.unit === '/s' || (scale?.unit === '%' && now > 0);
-  return scale && { now: hasOwnUnit ? scale.start : now, textOf: (amount) => String(scale.valueAt(rounded(amount))) };
-}
-
-function numbersFor(decided: DecidedField, figures: Figures): readonly Option[] {
-  const { less, effect, addsLoad } = decided.decision;
-  const more = addsLoad && figures.isOverloaded ? undefined : decided.decision.more;
-  const kind = effect === 'capacity' ? effect : 'tuned';
-  const quantity = quantityOf(decided);
-  if (quantity === undefined) return [];
-  const { now, textOf } = quantity;
-  const option = (amount: number, givesUp: string | undefined, priority: number): Option[] =>
-    givesUp === undefined
-      ? []
-      : [{ value: textOf(amount), kind, givesUp, priority, ...(now > 0 && { factor: amount / now }) }];
-  if (now > 0)
-    return STEPS[kind].flatMap(([factor, delay]) => [
-      ...option(now * factor, more, delay),
-      ...option(now / factor, less, delay),
-    ]);
-  const start = startOf(decided, figures);
-  if (start === undefined) return [];
-  // A new limit gives up what a smaller one does, and a count that starts from 0 what a larger one does.
-  const givesUp = decided.value === 0 || addsLoad ? more : (less ?? more);
-  return [...option(start, givesUp, 0), ...option(4 * start, givesUp, 2), ...option(start / 2, givesUp, 3)];
-}
-
-function optionsFor(decided: DecidedField, figures: Figures): readonly Option[] {
-  const { values = {}, effect } = decided.decision;
-  const replicas = (decided.value as { readonly count?: number } | undefined)?.count ?? 1;
-  const named = Object.entries(values).map(([value, givesUp]): Option => ({
-    value: value.replace('#', String(replicas)),
-    kind: effect ?? 'policy',
-    givesUp,
-    priority: effect === 'contract' ? 2 : -0.5,
-  }));
-  const isNew = ({ value }: Option): boolean =>
-    JSON.stringify(decided.field.type.parse(value)) !== JSON.stringify(decided.value ?? null) &&
-    !(value === 'none' && !decided.isWritten);
-  return [...named, ...numbersFor(decided, figures)].filter(isNew);
-}
-
-const isNodeOf = (node: string, component: string): boolean => node === component || node.startsWith(`${component}.`);
 
 const FAR = 3;
 
@@ -131,37 +46,36 @@ export function candidatesOf(design: Design, params: Values, figures: Figures): 
   const topics = figures.verdicts
     .filter(({ status }) => status !== 'held')
     .map(({ kind }) => (kind === 'slo' ? 'load' : 'data'));
+  const diagnosis = new Diagnosis(effective, figures);
   const all = decidedFields(effective).flatMap((decided) => {
     const { address, decision, isWritten } = decided;
     const param = paramName(design, address);
     const isOnTopic = decision.topic === 'both' || topics.includes(decision.topic);
+    const symptom = diagnosis.symptomFor(decided);
     const distance = Math.min(distanceOf(address.part), distanceOf(address.to ?? address.part));
-    const delay = (isOnTopic ? 0 : 4) + distance + (isWritten ? 0 : 1.5);
-    const options = optionsFor(decided, figures).map((one) => ({ ...one, priority: one.priority + delay }));
-    return [...variantsOf(design, decided, options), ...options].map((one) => ({ ...one, param, decided, isOnTopic }));
+    const options = optionsFor(decided, figures);
+    const variants = variantsOf(design, decided, options);
+    const hidesHang = ({ move }: Option): boolean =>
+      move === 'loosen' && decision.waits === true && diagnosis.canHangBehind(decided);
+    return [...variants, ...options]
+      .filter((one) => !hidesHang(one))
+      .map((one): Candidate => {
+        const standing = diagnosis.standingOf(decided, one);
+        // A default that no symptom points to is rarely the cause, unless it is a policy for this kind of check.
+        const isLikely = isWritten || symptom !== undefined || (one.kind === 'policy' && decision.topic !== 'both');
+        const delay =
+          (isOnTopic ? 0 : 4) +
+          (symptom === undefined ? distance : distance / FAR) +
+          (isLikely ? 0 : 1.5) +
+          Math.min(standing, symptom === undefined ? STANDING.incidental : STANDING.slack);
+        const priority = one.priority + (variants.includes(one) ? 0 : delay);
+        return { ...one, param, decided, isOnTopic, standing, priority };
+      });
   });
   const sorted = all.toSorted((a, b) => a.priority - b.priority);
   return sorted.filter(
     (one, i) => sorted.findIndex(({ param, value }) => param === one.param && value === one.value) === i,
   );
-}
-
-/** Returns the other values that the file lists for a field, unless they remove it. They are tried first. */
-function variantsOf(
-  { variants }: Design,
-  { address, field, value, decision }: DecidedField,
-  options: readonly Option[],
-): readonly Option[] {
-  const { texts = [], values = [] } = variants.find((one) => pathOf(one) === pathOf(address)) ?? {};
-  return texts.flatMap((text, i): Option | [] => {
-    const listed = values[i];
-    const known = options.find((one) => JSON.stringify(field.type.parse(one.value)) === JSON.stringify(listed));
-    if (known !== undefined) return { ...known, value: text, priority: -1 };
-    if (typeof listed !== 'number' || listed >= FOREVER) return [];
-    const givesUp = typeof value === 'number' && listed > value ? decision.more : decision.less;
-    const kind = decision.effect ?? 'tuned';
-    return givesUp === undefined ? [] : { value: text, kind, givesUp, priority: -1 };
-  });
 }
 
 /** Returns a test that rejects a change if it is invalid or gets a new warning. That is much cheaper to find out than by a run. */

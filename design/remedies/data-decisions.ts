@@ -2,6 +2,7 @@
 import {
   capacity,
   CLOCK,
+  connecting,
   CORES,
   DEDUPLICATION,
   having,
@@ -52,6 +53,7 @@ const REPLICATED_STORE: Decisions = {
     topic: 'both',
     more: 'A failed primary is replaced later.',
     less: 'A short pause causes a failover.',
+    start: 2_000_000,
     applies: having('replicas'),
   },
   'failover policy': {
@@ -96,13 +98,24 @@ const MAX_ATTEMPTS: Decision = {
   start: 3,
 };
 
+const DEAD_LETTER_QUEUE: Decision = {
+  topic: 'both',
+  choices: connecting(
+    'dead letter queue',
+    ({ name, type }, all) => type.name === 'queue' && !all.some(({ calls }) => calls.some(({ to }) => to === name)),
+    'Dead letters are not processed until they are inspected and sent again.',
+  ),
+};
+
 const QUEUE: Decisions = {
   'visibility timeout': {
     topic: 'both',
     more: 'The message of a crashed worker waits longer for its next delivery.',
     less: 'A slow job can run twice.',
+    start: 5_000_000,
   },
   'max attempts': MAX_ATTEMPTS,
+  'dead letter queue': DEAD_LETTER_QUEUE,
   priorities: { topic: 'load', values: { yes: 'Messages of low priority can starve.' } },
   ordered: policy({ yes: 'A slow or failing message holds up the others of its key.' }),
   deduplication: DEDUPLICATION,
@@ -139,6 +152,7 @@ const LOG_PROCESSOR: Decisions = {
   'max poll interval': { topic: 'both', more: 'A hung member keeps its partitions for longer.' },
   'max poll records': { topic: 'both', less: 'Smaller batches need more fetches and commits.' },
   'max attempts': MAX_ATTEMPTS,
+  'dead letter queue': DEAD_LETTER_QUEUE,
 };
 
 /** By the name of a component type. */

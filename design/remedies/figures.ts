@@ -20,8 +20,11 @@ export interface Figures extends RequestOutcome {
   readonly verdicts: readonly Pick<Verdict, 'check' | 'kind' | 'type' | 'status'>[];
   /** The nodes and components that the violations, the faults and the queues point to. */
   readonly suspects: readonly string[];
-  /** Whether requests have queued for a resource during much of the run. */
-  readonly isOverloaded: boolean;
+  /** The nodes at which requests have queued for a resource during much of the run. */
+  readonly overloaded: readonly string[];
+  /** The targets of the faults if one is a slowdown, and if one is of any other kind. */
+  readonly slowed: readonly string[];
+  readonly failing: readonly string[];
   /** The outcome of the requests that ended before the first fault. */
   readonly calm: RequestOutcome;
   /** The successful requests of each client group, endpoint and kind of request. */
@@ -29,10 +32,16 @@ export interface Figures extends RequestOutcome {
   /** The requests per second that each node served. */
   readonly rates: Readonly<Record<string, number>>;
   /** The sums of the ledger, and the number of stale reads. */
-  readonly work: Readonly<Record<'done' | 'lost' | 'repeated' | 'pending' | 'stale', number>>;
+  readonly work: Readonly<Record<'done' | 'lost' | 'deadLettered' | 'repeated' | 'pending' | 'stale', number>>;
   /** The codes of the warnings about work. */
   readonly warnings: readonly string[];
 }
+
+export const isNodeOf = (node: string, component: string): boolean =>
+  node === component || node.startsWith(`${component}.`);
+
+/** The faults that make a node or a link slower by a factor or a delay. */
+export const SLOWDOWNS: readonly string[] = ['slow', 'link-delay', 'disk-slow', 'noisy-neighbour'];
 
 const isOk = ({ outcome }: Operation): boolean => outcome === 'ok';
 
@@ -48,6 +57,12 @@ function outcomeOf(requests: readonly Operation[]): RequestOutcome {
 
 const overloadedIn = ({ metrics }: RunResult): readonly string[] =>
   metrics.gauges.filter(({ name, mean }) => name.endsWith('.queue') && mean > 1).map(({ scope }) => scope);
+
+/** Returns the targets of the faults, if one of the faults is of this sort. */
+function faultedIn({ schedule, faults }: RunResult, isSlowdown: boolean): readonly string[] {
+  const isPresent = (schedule as readonly Fault[]).some(({ kind }) => SLOWDOWNS.includes(kind) === isSlowdown);
+  return isPresent ? faults.flatMap(({ nodes }) => nodes) : [];
+}
 
 function suspectsOf(result: RunResult): readonly string[] {
   const { verdicts, faults } = result;
@@ -71,13 +86,16 @@ function figuresOf(result: RunResult): Figures {
     events: engine.events,
     verdicts: result.verdicts.map(({ check, kind, type, status }) => ({ check, kind, status, ...(type && { type }) })),
     suspects: [...new Set(suspectsOf(result))],
-    isOverloaded: overloadedIn(result).length > 0,
+    overloaded: overloadedIn(result),
+    slowed: faultedIn(result, true),
+    failing: faultedIn(result, false),
     calm: outcomeOf(requests.filter(({ completedAt }) => completedAt < firstFaultAt)),
     completedBy: Object.fromEntries([...classes].map(([name, own]) => [name, own.length])),
     rates: Object.fromEntries(served.map(({ scope, value }) => [scope, (value * 1e6) / engine.reached])),
     work: {
       done: sum(ledger.map((row) => row.done + row.repeated)),
-      lost: sum(ledger.map((row) => row.lost + row.deadLettered + row.optionalLost)),
+      lost: sum(ledger.map((row) => row.lost + row.optionalLost)),
+      deadLettered: sum(ledger.map((row) => row.deadLettered)),
       repeated: sum(ledger.map((row) => row.repeated)),
       pending: sum(ledger.map((row) => row.pending)),
       stale: sum(staleness.map(({ unit, count }) => (unit === 'reads' ? count : 0))),
@@ -122,12 +140,17 @@ export function hasSideEffects(after: Figures, before: Figures): boolean {
       falls(after.completedBy[name] ?? 0, count, CLASS_WORK),
     ) ||
     after.calm.errorRate > before.calm.errorRate + 0.01;
+  // A dead-letter queue may take the work that was lost or stuck.
+  const savesWork =
+    after.work.deadLettered > 0 && after.work.lost + after.work.pending < before.work.lost + before.work.pending;
+  const savesLostWork = savesWork && after.work.lost < before.work.lost;
   return (
     (mustReject ? after.completed === 0 : doesLess) ||
     grows('lost', 0) ||
+    (grows('deadLettered', 0) && !savesWork) ||
     grows('repeated', 0) ||
     grows('pending', 5) ||
     grows('stale', 5) ||
-    after.warnings.some((code) => !before.warnings.includes(code))
+    after.warnings.some((code) => !before.warnings.includes(code) && !(savesLostWork && code === 'stuck-work'))
   );
 }

@@ -4,13 +4,15 @@
  * parallel, and its result does not depend on how they are run.
  */
 import { sum } from '../../sim/base/collections.ts';
-import { durationText, ms } from '../../sim/index.ts';
+import { ms } from '../../sim/index.ts';
 import type { Change, ChangeResult, Price, Remedies, Remedy } from '../../sim/internal.ts';
 import type { Design } from '../core/design.ts';
 import { machinesOf } from '../machines.ts';
 import { candidatesOf, validatorOf, type Candidate } from './candidates.ts';
 import { hasSideEffects, holdsAll, type Figures, type Trial } from './figures.ts';
-import { longRunOf, withFaultsVaried } from './variations.ts';
+import { caveatsOf, fragileStanding, isLargerNumber, isSafeguard } from './limits.ts';
+import { STANDING } from './standing.ts';
+import { longestFaultOf, longRunOf, withFaultsVaried } from './variations.ts';
 
 export interface Batch {
   readonly trials: readonly Trial[];
@@ -19,10 +21,8 @@ export interface Batch {
 
 type Steps<T> = Generator<Batch, T, readonly (Figures | undefined)[]>;
 
-/** The kinds of changes, from the most to the least trustworthy. */
-const CHANGE_KINDS: readonly Change['kind'][] = ['policy', 'tuned', 'capacity', 'contract'];
 const WANTED = 3;
-/** The changes in one round. After `ENOUGH` changes, one remedy ends the search. */
+/** The changes in one round. After `ENOUGH` changes, one remedy ends the search, and a round later a fragile one. */
 const ROUND = 20;
 const ENOUGH = 40;
 const MOST = 120;
@@ -32,11 +32,23 @@ const MOST_SEEDS = 9;
 /** Each other seed also moves the faults by this much more, so that they meet other phases of the timers. */
 const SHIFT = ms(137);
 const STRETCH = 3;
+const MOST_STRETCH = 16;
 
 interface Screened {
   readonly candidate: Candidate;
   readonly figures: Figures;
 }
+
+interface Found {
+  readonly remedy: Remedy;
+  /** A value of `STANDING`. */
+  readonly standing: number;
+  /** Orders the changes of one standing. */
+  readonly penalty: number;
+}
+
+const byRank = (a: Omit<Found, 'remedy'>, b: Omit<Found, 'remedy'>): number =>
+  a.standing - b.standing || a.penalty - b.penalty;
 
 export const findRemedies = (design: Design, failed: Trial): Steps<Remedies> => new RemedySearch(design, failed).run();
 
@@ -48,11 +60,11 @@ class RemedySearch {
   #seeds: readonly Trial[] | undefined;
   #failingSeeds = 0;
   readonly #results = new Map<Candidate, ChangeResult>();
-  readonly #confirmed: Remedy[] = [];
+  readonly #confirmed: Found[] = [];
   /** The ideas of the confirmed changes, and the digests of their runs: two fields can have the same effect. */
   readonly #ideas = new Set<string>();
-  /** The changes that fail only under longer faults. They are shown if there is nothing better. */
-  readonly #fragile: Remedy[] = [];
+  /** The changes that fail only under milder or harsher faults, by their idea. */
+  readonly #fragile = new Map<string, Found>();
   #runs = 0;
 
   constructor(design: Design, base: Trial) {
@@ -73,23 +85,34 @@ class RemedySearch {
         if (!this.#isCovered(next) && isValid(next)) round.push(next);
       }
       for (const one of yield* this.#screen(round, before))
-        if (this.#confirmed.length < WANTED && !this.#isCovered(one.candidate) && !this.#ideas.has(one.figures.digest))
+        if (this.#canBeShown(one.candidate) && !this.#isCovered(one.candidate) && !this.#ideas.has(one.figures.digest))
           yield* this.#confirm(one, before);
     }
-    return this.#report(this.#confirmed.length === 0 ? this.#fragile.slice(0, WANTED) : this.#confirmed);
+    return this.#report(this.#confirmed.length === 0 ? [...this.#fragile.values()] : this.#worthShowing());
+  }
+
+  /** Every safeguard has limits, but any other change that fails under other faults is a last resort. */
+  #worthShowing(): readonly Found[] {
+    const limited = [...this.#fragile].filter(([idea, one]) => one.standing < STANDING.slack && !this.#ideas.has(idea));
+    return [...this.#confirmed, ...limited.map(([, one]) => one)];
+  }
+
+  #canBeShown({ standing }: Candidate): boolean {
+    return this.#worthShowing().filter((one) => one.standing <= standing).length < WANTED;
   }
 
   #isDone(): boolean {
-    const found = this.#confirmed.length;
-    return found >= WANTED || this.#results.size >= (found > 0 ? ENOUGH : MOST);
+    const found = this.#worthShowing().length;
+    const most = found > 0 ? ENOUGH : this.#fragile.size > 0 ? ENOUGH + ROUND : MOST;
+    return found >= WANTED || this.#results.size >= most;
   }
 
   /** Returns whether the results so far make a candidate pointless. */
   #isCovered(candidate: Candidate): boolean {
-    const { param, isOnTopic, factor = 1 } = candidate;
+    const { param, isOnTopic, standing, factor = 1 } = candidate;
     // A field for another kind of check usually only moves the failure in time, so it is a last resort.
     if (!isOnTopic && this.#confirmed.length > 0) return true;
-    if (candidate.kind === 'capacity' && this.#confirmed.some(isDesignChange)) return true;
+    if (standing === STANDING.capacity && this.#confirmed.some(isDesignChange)) return true;
     const isLargerStep = ({ param: other, factor: step = 1 }: Candidate): boolean =>
       other === param && ((factor > 1 && step > factor) || (factor < 1 && step < factor));
     if ([...this.#results].some(([other, result]) => result === 'no effect' && isLargerStep(other))) return true;
@@ -117,12 +140,20 @@ class RemedySearch {
       this.#results.set(candidate, result);
       return figures !== undefined && result === 'held' ? { candidate, figures } : [];
     });
-    const original = this.#priceOf(before);
-    const rankOf = ({ candidate, figures }: Screened): number =>
-      rank(candidate, this.#priceOf(figures, candidate), original);
     return passed.toSorted(
-      (a, b) => Number(b.candidate.isOnTopic) - Number(a.candidate.isOnTopic) || rankOf(a) - rankOf(b),
+      (a, b) =>
+        Number(b.candidate.isOnTopic) - Number(a.candidate.isOnTopic) ||
+        byRank(this.#rankOf(a, before), this.#rankOf(b, before)),
     );
+  }
+
+  /** Among changes of one standing, prefers few errors, low latency and cost, and then the most promising. */
+  #rankOf({ candidate, figures }: Screened, failed: Figures): Omit<Found, 'remedy'> {
+    const before = this.#priceOf(failed);
+    const after = this.#priceOf(figures, candidate);
+    const slowdown = (after.p99Us - before.p99Us) / (after.p99Us + before.p99Us + ms(20));
+    const price = 10 * after.errorRate + 0.6 * slowdown + 2 * (after.cost / (before.cost || 1) - 1);
+    return { standing: candidate.standing, penalty: price + 0.2 * candidate.priority };
   }
 
   /** A change that merely alters the random choices passes on a seed on which the design passes anyway. */
@@ -141,36 +172,58 @@ class RemedySearch {
     return [...failing, ...passing].slice(0, SEEDS);
   }
 
-  *#confirm({ candidate, figures }: Screened, before: Figures): Steps<void> {
-    const design = this.#design;
-    const base = this.#base;
-    const holds = (one: Figures | undefined): boolean => one !== undefined && holdsAll(one, before);
-    const stretched = (factor: number): readonly Trial[] =>
-      [withFaultsVaried(design, base, 0, factor)]
-        .filter((trial) => trial !== base)
-        .map((trial) => this.#with(trial, candidate, Math.max(1, factor)));
+  /** Returns whether the checks hold in all of these trials. */
+  *#holdIn(trials: readonly Trial[], before: Figures): Steps<boolean> {
+    if (trials.length === 0) return true;
+    return (yield* this.#measure(trials)).every((one) => one !== undefined && holdsAll(one, before));
+  }
+
+  /** Returns the trial of a change under faults that are `factor` times as long and as slow, if there are such faults. */
+  #stretched(change: Change, factor: number): readonly Trial[] {
+    const trial = withFaultsVaried(this.#design, this.#base, 0, factor);
+    return trial === this.#base ? [] : [this.#with(trial, change, Math.max(1, factor))];
+  }
+
+  /** Returns the factor for the faults at which a change fails. A larger number also meets faults that have grown as much. */
+  *#breakingFactor(candidate: Candidate, before: Figures): Steps<number | undefined> {
+    const growth = isLargerNumber(candidate) ? Math.min(MOST_STRETCH, Math.round(candidate.factor ?? 1)) : 1;
+    for (const factor of new Set([STRETCH, Math.max(STRETCH, growth)]))
+      if (!(yield* this.#holdIn(this.#stretched(candidate, factor), before))) return factor;
+    return undefined;
+  }
+
+  *#confirm(screened: Screened, before: Figures): Steps<void> {
+    const { candidate, figures } = screened;
+    const { param, value, kind, givesUp } = candidate;
     this.#results.set(candidate, 'not confirmed');
     this.#seeds ??= yield* this.#otherSeeds(before);
-    const brief = [...this.#seeds.map((trial) => this.#with(trial, candidate)), ...stretched(1 / STRETCH)];
-    if (!(yield* this.#measure(brief)).every(holds)) return;
-    const long = longRunOf(design, this.#with(base, candidate, 2 * STRETCH));
-    const [lasting, ...harsher] = yield* this.#measure([long.trial, ...stretched(STRETCH)]);
-    if (!holds(lasting)) return;
-    const isRobust = harsher.every(holds);
-    const caveats = [
-      ...(isRobust ? [] : [`The checks fail if the faults are ${STRETCH} times as long or as slow.`]),
-      ...(this.#failingSeeds > 0 ? [] : ['The unchanged design failed on no other seed, so this may be chance.']),
-      ...(long.slowerTimer === undefined
-        ? []
-        : [`The longest run, of ${durationText(long.durationUs)}, did not outlast \`${long.slowerTimer}\`.`]),
-    ];
-    const { param, value, kind, givesUp } = candidate;
-    const remedy = { param, value, kind, givesUp, after: this.#priceOf(figures, candidate), caveats };
-    if (isRobust) {
+    const reseeded = this.#seeds.map((trial) => this.#with(trial, candidate));
+    if (!(yield* this.#holdIn(reseeded, before))) return;
+    const holdsIfMilder = yield* this.#holdIn(this.#stretched(candidate, 1 / STRETCH), before);
+    if (!holdsIfMilder && !isSafeguard(candidate, before)) return;
+    const long = longRunOf(this.#design, this.#with(this.#base, candidate, 2 * STRETCH));
+    if (!(yield* this.#holdIn([long.trial], before))) return;
+    const breakingFactor = yield* this.#breakingFactor(candidate, before);
+    const faultUs = longestFaultOf(this.#design, this.#base);
+    const limits = { holdsIfMilder, breakingFactor, faultUs, isReproduced: this.#failingSeeds > 0, long };
+    const after = this.#priceOf(figures, candidate);
+    const remedy = { param, value, kind, givesUp, after, ...caveatsOf(candidate, limits) };
+    const { standing, penalty } = this.#rankOf(screened, before);
+    const idea = ideaOf(candidate);
+    if (holdsIfMilder && breakingFactor === undefined) {
       this.#results.set(candidate, 'held');
-      this.#confirmed.push(remedy);
-      this.#ideas.add(ideaOf(candidate)).add(figures.digest);
-    } else if (!this.#fragile.some((other) => other.param === param)) this.#fragile.push(remedy);
+      this.#confirmed.push({ remedy, standing, penalty });
+      this.#ideas.add(idea).add(figures.digest);
+      return;
+    }
+    const fragile = {
+      remedy,
+      standing: fragileStanding(candidate, limits, before),
+      // Of two numbers, the one that withstands more is better.
+      penalty: penalty + Number(breakingFactor === STRETCH),
+    };
+    const rival = this.#fragile.get(idea);
+    if (rival === undefined || byRank(fragile, rival) < 0) this.#fragile.set(idea, fragile);
   }
 
   #priceOf({ completed, errorRate, p99Us, work }: Figures, change?: Change): Price {
@@ -179,13 +232,18 @@ class RemedySearch {
     return { completed, errorRate, p99Us, workDone: work.done, instances, cost: sum(machines.map(({ cost }) => cost)) };
   }
 
-  #report(remedies: readonly Remedy[] = this.#confirmed): Remedies {
+  #report(found: readonly Found[] = this.#confirmed): Remedies {
     const before = this.#before && this.#priceOf(this.#before);
     // More capacity hides most flaws at one load, so it is shown only if nothing else helps.
-    const shown = remedies.filter(({ kind }) => kind !== 'capacity' || !remedies.some(isDesignChange));
+    const shown = found.filter(
+      ({ standing }) => standing !== STANDING.capacity || !this.#confirmed.some(isDesignChange),
+    );
     return {
       ...(before && { before }),
-      remedies: before ? shown.toSorted((a, b) => rank(a, a.after, before) - rank(b, b.after, before)) : [],
+      remedies: shown
+        .toSorted(byRank)
+        .slice(0, WANTED)
+        .map(({ remedy }) => remedy),
       tried: [...this.#results].map(([{ param, value }, result]) => ({ param, value, result })),
       runs: this.#runs,
     };
@@ -193,22 +251,19 @@ class RemedySearch {
 }
 
 /** Changes with the same idea are shown once: two values of a field, a store's field and the same call option, or two ways to enlarge a component. */
-function ideaOf({ kind, decided: { address, field } }: Candidate): string {
+function ideaOf({ kind, decided: { address, field, decision } }: Candidate): string {
   if (kind === 'contract') return kind;
-  return [address.to ?? address.part, ...(address.within ?? []), kind === 'capacity' ? kind : field.name].join('.');
+  return [
+    address.to ?? address.part,
+    ...(address.within ?? []),
+    kind === 'capacity' ? kind : (decision.idea ?? field.name),
+  ].join('.');
 }
 
-const isDesignChange = ({ kind }: Change): boolean => kind === 'policy' || kind === 'tuned';
+const isDesignChange = ({ standing }: Found): boolean => standing < STANDING.capacity;
 
 function resultOf(after: Figures | undefined, before: Figures): ChangeResult {
   if (after?.digest === before.digest) return 'no effect';
   if (after === undefined || !holdsAll(after, before)) return 'failed';
   return hasSideEffects(after, before) ? 'side effects' : 'held';
-}
-
-/** Orders changes by their kind, and those of one kind by their errors, latency and cost. */
-function rank({ kind }: Change, after: Price, before: Price): number {
-  const slowdown = (after.p99Us - before.p99Us) / (after.p99Us + before.p99Us + ms(20));
-  const price = 10 * after.errorRate + 0.6 * slowdown + 2 * (after.cost / (before.cost || 1) - 1);
-  return 100 * CHANGE_KINDS.indexOf(kind) + Math.min(50, price);
 }

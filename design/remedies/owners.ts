@@ -5,6 +5,7 @@ import { isRecordType } from '../core/record-types.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import { groupSize } from '../framework/replication.ts';
+import { PLACEMENT } from '../framework/standard-fields.ts';
 import type { FieldOwner } from '../language/field-address.ts';
 import { typedComponents } from '../language/topology.ts';
 import { DATA_DECISIONS } from './data-decisions.ts';
@@ -20,6 +21,8 @@ export interface DecidedField {
   /** The value that applies, or undefined if there is none. */
   readonly value: unknown;
   readonly isWritten: boolean;
+  /** The result of the decision's `choices`. */
+  readonly choices: Decision['values'];
 }
 
 interface Holder {
@@ -52,7 +55,8 @@ function fieldsOf(design: Design, holder: Holder): readonly DecidedField[] {
     const value = valueOf(holder, field);
     const isWritten = isSet(holder, field);
     const address = { ...owner, field: field.key };
-    const own = decision && decision.applies?.(view) !== false ? [{ address, field, decision, value, isWritten }] : [];
+    const applies = decision !== undefined && decision.applies?.(view) !== false;
+    const own = applies ? [{ address, field, decision, value, isWritten, choices: decision.choices?.(view) }] : [];
     if (!isRecordType(field.type) || !isWritten) return own;
     const inner = { scope: field.name, fields: field.type.fields, values: value as Values };
     // A shorthand, such as a rule in words, has other fields than the map.
@@ -68,11 +72,21 @@ export function decidedFields(design: Design): readonly DecidedField[] {
   const components = typedComponents(design);
   return components.flatMap(({ name: part, type, values, defaults, calls }) => [
     ...fieldsOf(design, { scope: type.name, owner: { part }, fields: type.fields, values, defaults }),
+    ...fieldsOf(design, {
+      scope: 'placement',
+      owner: { part },
+      fields: PLACEMENT,
+      values,
+      isClient: type.clients !== undefined,
+    }),
     ...calls.flatMap(({ values: options, ...call }) =>
       fieldsOf(design, {
         scope: 'call',
         owner: { part, ...call },
-        fields: type.calls?.options ?? CALL_OPTIONS,
+        // A balancer has its own fields for the options that its calls do not set.
+        fields: (type.calls?.options ?? CALL_OPTIONS).filter(
+          (one) => !type.picksOneCallee || isSet({ values: options }, one),
+        ),
         values: options,
         isClient: type.clients !== undefined,
         callee: components.find(({ name }) => name === call.to),

@@ -1,7 +1,9 @@
 /** The decisions about calls, and about the components that route, limit and serve requests. */
+import { EFFECT_CHECKS } from '../framework/optimism.ts';
 import {
   capacity,
   CLOCK,
+  connecting,
   CORES,
   having,
   INSTANCES,
@@ -13,10 +15,12 @@ import {
 
 const RETRIES: Decision = {
   topic: 'both',
-  values: { 0: 'A single failed attempt fails the request.' },
+  answers: ['retry storm', 'failure'],
   more: 'Retries add load during an outage, and repeat a write that is not idempotent.',
   addsLoad: true,
+  waits: true,
   less: 'Fewer transient failures are hidden.',
+  values: { 0: 'A single failed attempt fails the request.' },
   start: 2,
 };
 
@@ -28,6 +32,7 @@ const PREFER: Decision = {
 
 const RETRY_ON: Decision = {
   topic: 'both',
+  answers: ['failure'],
   values: {
     unreachable: 'Errors of one backend reach the clients.',
     'read errors': 'A failed read is sent again, which adds load.',
@@ -39,39 +44,71 @@ const isNotLoad: Decision['applies'] = ({ isClient }) => !isClient;
 
 const CALL: Decisions = {
   timeout: TIMEOUT,
-  retries: RETRIES,
-  backoff: { topic: 'load', more: 'A retried request takes longer.', start: 500_000, applies: having('retries') },
+  retries: {
+    ...RETRIES,
+    more: 'Retries repeat a write that is not idempotent, and add load during an outage unless they have a `retry budget`.',
+  },
+  backoff: {
+    topic: 'load',
+    answers: ['retry storm'],
+    values: { default: 'A retried request takes longer, because the delay doubles, with jitter.' },
+    waits: true,
+    more: 'A retried request takes longer.',
+    start: 500_000,
+    applies: having('retries'),
+  },
   'retry budget': {
     topic: 'load',
+    answers: ['retry storm'],
     values: { 'token bucket 10%': 'During an outage, most failed attempts are not retried.' },
     applies: having('retries'),
   },
   'circuit breaker': {
     topic: 'load',
+    answers: ['failure', 'slowness', 'overload'],
     values: { 'opens after 5 failures for 5s': 'While the circuit is open, calls fail even if they would succeed.' },
   },
   hedge: {
     topic: 'load',
+    answers: ['slowness'],
     values: { p95: 'About one request in twenty is sent twice.', none: 'One slow instance delays its requests.' },
     applies: ({ callee }) => (callee?.instances ?? 1) > 1,
   },
   pool: {
     topic: 'load',
+    answers: ['overload'],
     more: 'The callee has more connections, and more work at once.',
     less: 'Calls wait for a connection during bursts.',
     start: 'in progress',
     applies: isNotLoad,
   },
-  'pool timeout': { topic: 'load', less: 'Calls fail during bursts.', applies: having('pool') },
+  'pool timeout': {
+    topic: 'load',
+    answers: ['failure', 'slowness'],
+    start: 'latency',
+    less: 'Calls fail during bursts.',
+    applies: having('pool'),
+  },
   bulkhead: {
     topic: 'load',
+    answers: ['failure', 'slowness', 'overload'],
     more: 'A slow callee can hold more of its caller.',
     less: 'Calls beyond the limit fail at once.',
     start: 'in progress',
     applies: isNotLoad,
   },
-  'deadline propagation': { topic: 'load', values: { yes: 'Every server on the path must pass on the deadline.' } },
-  cancellation: { topic: 'load', values: { yes: 'Work can be interrupted halfway.' } },
+  'deadline propagation': {
+    topic: 'load',
+    answers: ['overload'],
+    idea: 'deadlines',
+    values: { yes: 'Every server on the path must pass on the deadline.' },
+  },
+  cancellation: {
+    topic: 'load',
+    answers: ['overload'],
+    idea: 'deadlines',
+    values: { yes: 'Work can be interrupted halfway.' },
+  },
   holding: { topic: 'load', values: { none: 'The call is no longer part of the transaction.' } },
   parallel: {
     topic: 'load',
@@ -88,12 +125,14 @@ const CALL: Decisions = {
   },
   optional: {
     topic: 'load',
+    answers: ['failure', 'slowness'],
     effect: 'contract',
     values: { yes: 'The response can lack the result of this call.' },
     applies: ({ callee }) => callee?.storesValues === false,
   },
   fallback: {
     topic: 'load',
+    answers: ['failure', 'slowness'],
     effect: 'contract',
     values: { stale: 'Users can get an outdated response.' },
   },
@@ -120,10 +159,15 @@ const AUTOSCALE: Decisions = {
   concurrency: { topic: 'load', less: 'More instances run for the same load.', start: 'in progress' },
   'queue depth': { topic: 'load', less: 'More instances run for the same backlog.' },
   every: { topic: 'load', less: 'The autoscaler reacts to shorter bursts.' },
+  'scale up step': { topic: 'load', more: 'A short burst adds more instances.', start: 8 },
+  'replace down instances': { topic: 'load', values: { yes: 'Extra instances run while others are down.' } },
   'stabilisation window': { topic: 'load', more: 'Idle instances run for longer.' },
 };
 
 const GRACE_PERIOD: Decision = { topic: 'both', more: 'Rollouts and scaling in take longer.' };
+
+const ADMISSION: Decision = { topic: 'load', answers: ['overload'], idea: 'admission control' };
+const SHEDDING: Decision = { topic: 'load', answers: ['overload'], idea: 'load shedding' };
 
 const SERVER: Decisions = {
   instances: INSTANCES,
@@ -135,41 +179,48 @@ const SERVER: Decisions = {
     less: 'Requests wait for a thread during bursts.',
   },
   'max queue': {
-    topic: 'load',
+    ...ADMISSION,
     more: 'Queued requests wait longer.',
     less: 'Requests are rejected during bursts.',
     start: 'in progress',
   },
   'queue discipline': {
-    topic: 'load',
+    ...SHEDDING,
     values: {
       'adaptive lifo': 'Under overload, the oldest requests time out.',
       codel: 'Under overload, requests that have waited are rejected.',
       priority: 'Under overload, requests of low priority starve.',
     },
   },
-  'queue timeout': { topic: 'load', less: 'Requests that wait longer are rejected.', start: 'latency' },
+  'queue timeout': { ...SHEDDING, less: 'Requests that wait longer are rejected.', start: 'latency' },
   'max concurrency': {
-    topic: 'load',
+    ...ADMISSION,
     values: { adaptive: 'Requests are rejected whenever latency rises.' },
     more: 'An overload gets further into the instance.',
     less: 'Requests are rejected during bursts.',
     start: 'in progress',
   },
   'load shedding': {
-    topic: 'load',
+    ...SHEDDING,
     values: { yes: 'Under overload, requests are rejected, those of low priority first.' },
   },
   sessions: { topic: 'both', values: { shared: 'Sessions need a shared store.' } },
   drain: { topic: 'both', more: 'Rollouts and scaling in take longer.', start: 5_000_000 },
   'grace period': GRACE_PERIOD,
-  'readiness probe': { topic: 'load', values: { '1s': 'Instances that fail the probe together get no requests.' } },
+  'readiness probe': {
+    topic: 'load',
+    answers: ['failure'],
+    values: { '1s': 'Instances that fail the probe together get no requests.' },
+  },
 };
+
+const EJECTS_ALL = 'Backends that fail their checks together are all ejected.';
 
 const LOAD_BALANCER: Decisions = {
   instances: INSTANCES,
   policy: {
     topic: 'load',
+    answers: ['slowness', 'overload'],
     values: {
       'least connections': 'A backend that fails fast attracts requests.',
       'round robin': 'A slow backend gets its full share, and no key stays with one backend.',
@@ -177,14 +228,40 @@ const LOAD_BALANCER: Decisions = {
     },
   },
   timeout: TIMEOUT,
+  'connect timeout': {
+    topic: 'load',
+    answers: ['failure'],
+    less: 'A backend that is slow to accept connections counts as down.',
+    start: 200_000,
+  },
   retries: { ...RETRIES, start: 1 },
-  'retry on': { ...RETRY_ON, values: { ...RETRY_ON.values, errors: 'A write can be applied twice.' } },
+  'retry on': {
+    ...RETRY_ON,
+    idea: 'retries',
+    values: {
+      timeouts:
+        'A read that timed out is sent again, which adds load to slow backends. So is a write that returned an error.',
+      ...RETRY_ON.values,
+      errors: 'A write can be applied twice.',
+    },
+    // Only a check can show that a repeated write does no harm.
+    choices: ({ design }) =>
+      design.checks.some(({ name }) => EFFECT_CHECKS.test(name))
+        ? { 'write timeouts': 'A write that timed out is sent again, so every write must be idempotent.' }
+        : {},
+  },
   'health check': {
     topic: 'load',
-    values: { '1s': 'Backends that fail their checks together are all ejected.' },
+    answers: ['failure'],
+    values: { '1s': EJECTS_ALL, '250ms': `${EJECTS_ALL} Frequent checks add load.` },
     less: 'Health checks add load.',
   },
-  'health check timeout': { ...TIMEOUT, applies: having('health check') },
+  'health check timeout': {
+    topic: 'load',
+    more: 'A hung backend is ejected later.',
+    less: 'A busy backend can be ejected.',
+    applies: having('health check'),
+  },
   'unhealthy threshold': {
     topic: 'load',
     more: 'A failed backend is ejected later.',
@@ -193,6 +270,7 @@ const LOAD_BALANCER: Decisions = {
   },
   'outlier detection': {
     topic: 'load',
+    answers: ['failure', 'slowness'],
     values: { '{ always eject one: yes }': 'A backend with a few errors can be ejected, and the others get its load.' },
   },
   'panic threshold': { topic: 'load', values: { '50%': 'Unhealthy backends get requests when most are unhealthy.' } },
@@ -202,6 +280,11 @@ const LOAD_BALANCER: Decisions = {
 
 const OUTLIER_DETECTION: Decisions = {
   'always eject one': { topic: 'load', values: { yes: 'The other backends must take the load of the ejected one.' } },
+  'consecutive errors': {
+    topic: 'load',
+    more: 'A failing backend is ejected later.',
+    less: 'A few errors eject a backend.',
+  },
   'max ejected': { topic: 'load', more: 'Fewer backends can be left.', less: 'Failing backends can stay in use.' },
   'ejection time': { topic: 'load', more: 'A recovered backend returns later.', less: 'A failing one returns sooner.' },
 };
@@ -248,6 +331,10 @@ const RELEASE: Decisions = {
       rolling: 'Two versions run side by side, and a release takes longer.',
     },
   },
+  'rollback on': {
+    topic: 'load',
+    choices: connecting('rollback on', ({ type }) => type.name === 'monitor', 'A false alert rolls a release back.'),
+  },
   'max unavailable': { topic: 'load', values: { 0: 'A release needs spare capacity, and takes longer.' } },
   'max surge': { topic: 'load', values: { '100%': 'A release needs twice the instances.' } },
 };
@@ -258,9 +345,24 @@ const DNS: Decisions = {
   'serve stale': { topic: 'load', more: 'Resolvers can use outdated addresses.', start: 3_600_000_000 },
 };
 
-/** By the name of a component type or of a field that holds a map. `call` has the options of calls. */
+const ZONES: Decision = {
+  topic: 'load',
+  answers: ['failure'],
+  applies: ({ isClient, valueOf }) => !isClient && valueOf('zones') !== undefined,
+  choices({ design, valueOf }) {
+    const own = valueOf('zones') as readonly string[];
+    // Its own zones stay first, because a single instance that moved would only avoid this outage.
+    const all = new Set([...own, ...design.components.flatMap(({ values }) => (values['zones'] ?? []) as string[])]);
+    return all.size > new Set(own).size
+      ? { [`[${[...all].join(', ')}]`]: 'Traffic between zones is slower, and costs more.' }
+      : {};
+  },
+};
+
+/** By the name of a component type or of a field that holds a map. `call` has the options of calls, and `placement` those of every component. */
 export const SERVICE_DECISIONS: Readonly<Record<string, Decisions>> = {
   call: CALL,
+  placement: { zones: ZONES },
   'circuit breaker': CIRCUIT_BREAKER,
   'readiness probe': PROBE,
   'liveness probe': PROBE,

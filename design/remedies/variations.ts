@@ -3,33 +3,63 @@ import type { Fault, Micros } from '../../sim/index.ts';
 import type { Design, Values } from '../core/design.ts';
 import { FOREVER } from '../core/special-values.ts';
 import { withParams } from '../language/overrides.ts';
-import type { Trial } from './figures.ts';
+import { SLOWDOWNS, type Trial } from './figures.ts';
 import { decidedFields } from './owners.ts';
 
-/** The times of a fault, in a design or in a schedule. */
+/** The times and the strength of a fault, in a design or in a schedule. */
 interface Timing {
+  readonly kind?: string;
   readonly at?: unknown;
   readonly for?: unknown;
   readonly by?: unknown;
   readonly delay?: unknown;
+  readonly extra?: unknown;
+  readonly factor?: unknown;
 }
 
 const microseconds = (time: number): string => `${Math.round(time)}us`;
 
 const timingsOf = (design: Design, { faults }: Trial): readonly Timing[] =>
-  faults ?? design.faults.map(({ on, values }) => (on.length === 0 ? {} : values));
+  faults ?? design.faults.map(({ kind, on, values }) => (on.length === 0 ? {} : { ...values, kind }));
+
+/** Returns the length of the longest fault that ends during the run, or 0. */
+export function longestFaultOf(design: Design, trial: Trial): Micros {
+  const effective = withParams(design, trial.params);
+  const lengths = timingsOf(effective, trial).map(({ at, for: length }) =>
+    Number(at) + Number(length) < effective.run ? Number(length) : 0,
+  );
+  return Math.max(0, ...lengths);
+}
+
+type Changes = Record<string, number>;
+
+/** Returns the delay or the factor of a slowdown, multiplied by `scale`. A design has both in `by`. */
+function slownessOf({ kind = '', by, ...scheduled }: Timing, scale: number): Changes {
+  if (scale === 1) return {};
+  const { delay, extra, factor } = typeof by === 'number' ? ({ factor: by } as Timing) : ((by ?? scheduled) as Timing);
+  if (!SLOWDOWNS.includes(kind) && delay === undefined) return {};
+  return {
+    ...(typeof delay === 'number' && { delay: Math.round(delay * scale) }),
+    ...(typeof extra === 'number' && { extra: Math.round(extra * scale) }),
+    // A factor below 1 would make the node faster.
+    ...(typeof factor === 'number' && factor > 1 && { factor: Math.max(1, Number((factor * scale).toPrecision(3))) }),
+  };
+}
+
+function paramOf(index: number, name: string, amount: number): readonly [string, string] {
+  if (name === 'factor') return [`faults.${index}.by`, `${amount}x`];
+  return [`faults.${index}.${name === 'delay' ? 'by' : name}`, microseconds(amount)];
+}
 
 /** Returns the trial with every fault later by `shift`, and `factor` times as long and as slow. The run grows with them. */
 export function withFaultsVaried(design: Design, trial: Trial, shift: Micros, factor = 1): Trial {
   const effective = withParams(design, trial.params);
   let growth = 0;
-  const changes = timingsOf(effective, trial).map(({ at, for: length, by, delay }) => {
-    const times: Record<string, Micros> = {};
+  const changes = timingsOf(effective, trial).map((timing) => {
+    const { at, for: length } = timing;
+    const times = slownessOf(timing, factor);
     if (typeof at !== 'number') return times;
     if (shift > 0) times['at'] = at + shift;
-    const slowness = delay ?? (by as Timing | undefined)?.delay;
-    if (factor !== 1 && typeof slowness === 'number')
-      times[delay === undefined ? 'by' : 'delay'] = Math.round(slowness * factor);
     if (factor === 1 || typeof length !== 'number' || at + length >= effective.run) return times;
     growth = Math.max(growth, length * (factor - 1));
     return { ...times, for: Math.round(length * factor) };
@@ -39,7 +69,7 @@ export function withFaultsVaried(design: Design, trial: Trial, shift: Micros, fa
   if (trial.faults !== undefined)
     return { ...trial, params, faults: trial.faults.map((fault, i) => ({ ...fault, ...changes[i] }) as Fault) };
   const written = changes.flatMap((times, i) =>
-    Object.entries(times).map(([name, time]) => [`faults.${i}.${name}`, microseconds(time)]),
+    Object.entries(times).map(([name, amount]) => paramOf(i, name, amount)),
   );
   return { ...trial, params: { ...params, ...(Object.fromEntries(written) as Values) } };
 }

@@ -75,7 +75,7 @@ function candidateEdits(source: string, design: Design, address: FieldAddress, v
 export function writeParam(source: string, design: Design, param: string, value: string): TextEdit | undefined {
   const address = addressOf(design, param);
   if (address === undefined) return undefined;
-  const scalar = value.includes(',') && !value.startsWith('{') ? JSON.stringify(value) : value;
+  const scalar = value.includes(',') && !/^[[{]/.test(value) ? JSON.stringify(value) : value;
   const wanted = canonical(withParams(design, { [param]: value }));
   return candidateEdits(source, design, address, scalar).find(({ from, until, text }) => {
     const edited = parseDesign(source.slice(0, from) + text + source.slice(until), design.name);

@@ -13,7 +13,7 @@ const REMEDIES_HEADING = 'Changes under which the checks held';
 export const remedyOption = ({ param, value }: Remedy): string => `-p ${quoted(`${param}=${value}`)}`;
 
 /** Returns the price of a change, what it gives up, and the limits of its confirmation. */
-export function remedyDetails({ after, kind, givesUp, caveats }: Remedy, before: Price): readonly string[] {
+export function remedyDetails({ after, kind, givesUp, caveats, outlastsUs }: Remedy, before: Price): readonly string[] {
   const figure = (name: string, key: keyof Price, format: (value: number) => string): string => {
     const [from, to] = [before, after].map((price) => format(price[key]));
     return from === to ? `${name} ${to}` : `${name} ${from} → ${to}`;
@@ -26,7 +26,8 @@ export function remedyDetails({ after, kind, givesUp, caveats }: Remedy, before:
     figure('instances', 'instances', grouped),
     ...(before.cost === after.cost ? [] : [figure('cost', 'cost', number)]),
   ];
-  const sizing = kind === 'tuned' || kind === 'capacity' ? ' The number is sized for this load.' : '';
+  const fitsLoad = (kind === 'tuned' || kind === 'capacity') && outlastsUs === undefined;
+  const sizing = fitsLoad ? ' The number is sized for this load.' : '';
   return [price.join(', '), givesUp + sizing, ...caveats];
 }
 
@@ -50,7 +51,7 @@ export function remedyTrials({ before, remedies, tried, runs }: Remedies): reado
   if (remedies.length > 0)
     return [
       account,
-      'Each change above was confirmed on other seeds, in a longer run, and with any temporary fault shorter and longer.',
+      'Each change above was confirmed on other seeds, in a longer run and, unless it says otherwise, with milder and harsher faults.',
     ];
   const fields = [...new Set(tried.map(({ param }) => param))];
   const more = fields.length > MAX_FIELDS ? `, and ${fields.length - MAX_FIELDS} more` : '';

@@ -32,6 +32,8 @@ export interface Remedy extends Change {
   readonly after: Price;
   /** The limits of the confirmation, as sentences. */
   readonly caveats: readonly string[];
+  /** For a number that fails under a longer fault, the length of the fault that it outlasts. */
+  readonly outlastsUs?: Micros;
 }
 
 export interface Remedies {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { CALL_OPTIONS } from '../../design/framework/calls.ts';
+import { PLACEMENT } from '../../design/framework/standard-fields.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
 import { withParams } from '../../design/language/overrides.ts';
@@ -13,7 +14,7 @@ import { longRunOf, withFaultsVaried } from '../../design/remedies/variations.ts
 import { writeParam } from '../../design/remedies/write-param.ts';
 import { specialValues } from '../../design/core/special-values.ts';
 import { parseValue } from '../../design/core/yaml-tree.ts';
-import { crash, s } from '../../sim/index.ts';
+import { crash, s, slow } from '../../sim/index.ts';
 
 function designOf(text) {
   const { design, problems } = parseDesign(text, 'design');
@@ -23,16 +24,26 @@ function designOf(text) {
 
 const BASE = { seed: '1', params: {} };
 
-function remediesOf(text) {
+function remediesOf(text, seed = BASE.seed) {
   const design = designOf(text);
   const scenario = scenarioOf(design);
-  const search = findRemedies(design, BASE);
+  const search = findRemedies(design, { ...BASE, seed });
   let step = search.next([]);
   while (!step.done) step = search.next(step.value.trials.map((trial) => measure(scenario, trial)));
   return step.value;
 }
 
 const optionsOf = (changes) => changes.map(({ param, value }) => `${param}=${value}`);
+
+function candidatesFor(text) {
+  const design = designOf(text);
+  return optionsOf(candidatesOf(design, {}, measure(scenarioOf(design), BASE)));
+}
+
+function remediesOfFixture(name) {
+  const text = readFileSync(`test/fixtures/designs/${name}.yaml`, 'utf8');
+  return remediesOf(text, scenarioOf(designOf(text)).seed).remedies;
+}
 
 const DOUBLE_CHARGE = `duration: 6s
 components:
@@ -44,10 +55,9 @@ checks: { payments: charged once }`;
 test('every decision is a field of its owner, and its values are valid', () => {
   const all = [...COMPONENT_TYPES.flatMap(({ fields }) => fields), ...CALL_OPTIONS];
   const fieldsOf = (scope) =>
-    scope === 'call'
-      ? CALL_OPTIONS
-      : (COMPONENT_TYPES.find(({ name }) => name === scope)?.fields ??
-        all.flatMap(({ name, type }) => (name === scope ? (type.fields ?? []) : [])));
+    ({ call: CALL_OPTIONS, placement: PLACEMENT })[scope] ??
+    COMPONENT_TYPES.find(({ name }) => name === scope)?.fields ??
+    all.flatMap(({ name, type }) => (name === scope ? (type.fields ?? []) : []));
   const wrong = Object.entries(DECISIONS).flatMap(([scope, decisions]) =>
     Object.entries(decisions).flatMap(([name, { values = {} }]) => {
       const field = fieldsOf(scope).find((one) => one.name === name);
@@ -136,6 +146,99 @@ components:
   expect(['5/s', '200/s'].map((rate) => hasSideEffects(withRate(rate), withRate('100/s')))).toEqual([true, false]);
 });
 
+describe('a missing timeout', () => {
+  const text = (call) => `duration: 3s
+components:
+  users: { type: clients, rate: 20/s, calls: { web: { timeout: 2s | 9s } } }
+  web: { type: server, calls: api }
+  api: { type: server, calls: { geo: { ${call} } } }
+  geo: { type: server }
+faults: [{ crash: geo, at: 1s }]
+checks: [p99 < 200ms]`;
+
+  test.each(['timeout: none', 'optional: yes'])('is the first change of its call with `%s`', (call) => {
+    const [first] = candidatesFor(text(call).replace(' | 9s', ''));
+    expect(first).toBe('api.geo.timeout=50ms');
+  });
+
+  test.each([
+    ['timeout: none', []],
+    ['timeout: 500ms', ['users.web.timeout=9s', 'users.web.timeout=8s', 'web.api.timeout=4s']],
+  ])('with `%s` behind them, callers may wait longer by %j', (call, expected) => {
+    const longer = ['users.web.timeout=9s', 'users.web.timeout=8s', 'web.api.timeout=4s'];
+    const options = candidatesFor(text(call));
+    expect(longer.filter((one) => options.includes(one))).toEqual(expected);
+  });
+
+  test('is the first remedy @slow', () => {
+    expect(optionsOf(remediesOfFixture('call-without-timeout'))[0]).toBe('gateway.counters.timeout=50ms');
+  });
+});
+
+describe('a balancer with a dead backend', () => {
+  const text = (reads, checks = '', duration = '10s') => `duration: ${duration}
+components:
+  users: { type: clients, rate: 20/s, reads: ${reads}, calls: { lb: { timeout: 3s } } }
+  lb: { type: load balancer, health check: 1s, calls: api }
+  api: { type: server, instances: 3, calls: { mail: { for: writes } } }
+  mail: { type: courier }
+faults: [{ crash: api.1, at: 2s, for: 4s }]
+checks: { availability: 99.9%${checks} }`;
+
+  test.each([
+    ['100%', 'lb.retry-on=timeouts'],
+    ['50%', 'lb.connect-timeout=200ms'],
+  ])('with %s reads gets %s first @slow', (reads, expected) => {
+    expect(optionsOf(remediesOf(text(reads)).remedies)[0]).toBe(expected);
+  });
+
+  test('may repeat writes only if a check would notice duplicates', () => {
+    const mayRepeat = (checks) => candidatesFor(text('50%', checks, '7s')).includes('lb.retry-on=write timeouts');
+    expect(['', ', effects: exactly once'].map(mayRepeat)).toEqual([false, true]);
+  });
+});
+
+test('a bulkhead is first, and threads that a slower dependency would exhaust are not shown @slow', () => {
+  const params = remediesOfFixture('more-threads').map(({ param }) => param);
+  expect([params[0], params.includes('web.threads')]).toEqual(['web.endpoints.pay.psp.bulkhead', false]);
+});
+
+test('a number that only outlasts the fault names its length @slow', () => {
+  const remedies = remediesOfFixture('outage-drops-jobs');
+  expect(optionsOf(remedies)).toContain('jobs.visibility-timeout=16s');
+  for (const { outlastsUs, caveats } of remedies)
+    expect([outlastsUs, caveats[0]]).toEqual([s(8), expect.stringContaining('8s')]);
+});
+
+test.each([
+  [
+    'jobs.dead-letter-queue=dead',
+    `  shop: { type: clients, rate: 10/s, reads: 0%, until: 5s, calls: jobs }
+  jobs: { type: queue, visibility timeout: 500ms, max attempts: 2 }
+  dead: { type: queue }
+  mailers: { type: workers, queue: jobs, poison messages: 20% }
+checks: { messages: never lost }`,
+  ],
+  [
+    'api.zones=[a, b]',
+    `  users: { type: clients, rate: 20/s, calls: { lb: { timeout: 3s } } }
+  lb: { type: load balancer, zones: b, retries: 2, timeout: 200ms, calls: api }
+  api: { type: server, instances: 2, zones: a }
+faults: [{ zone outage: a, at: 2s, for: 4s }]
+checks: [availability >= 95%]`,
+  ],
+  [
+    'api.instances=4',
+    `  users: { type: clients, rate: 40/s, calls: { lb: { timeout: 3s } } }
+  lb: { type: load balancer, health check: 250ms, retries: 1, calls: api }
+  api: { type: server, instances: 2, service time: 35ms }
+faults: [{ kill: api.1, at: 2s, for: 6s }]
+checks: [p95 < 500ms]`,
+  ],
+])('the structural change %s is first @slow', (expected, text) => {
+  expect(optionsOf(remediesOf(`duration: 10s\ncomponents:\n${text}`).remedies)[0]).toBe(expected);
+});
+
 describe('variations', () => {
   const design = designOf(DOUBLE_CHARGE);
 
@@ -145,6 +248,22 @@ describe('variations', () => {
     expect(JSON.stringify(faults[0].values.by)).toContain('1200000');
     const given = { ...BASE, faults: [crash({ node: 'bank', at: '2s', for: '1s' })] };
     expect(withFaultsVaried(design, given, 0, 3).faults).toMatchObject([{ at: s(2), for: s(3) }]);
+  });
+
+  test.each([
+    ['slow: bank, by: 40x', 3, { factor: 120 }],
+    ['slow: bank, by: 2x', 1 / 3, { factor: 1 }],
+    ['link delay: bank -> users, by: 5x', 3, { factor: 15 }],
+    ['disk slow: bank, by: 5x', 3, 15],
+    ['traffic spike: users, by: 5x', 3, 5],
+  ])('with `%s`, a scale of %d gives %j', (fault, scale, by) => {
+    const slowed = designOf(DOUBLE_CHARGE.replace('link delay: bank -> users, by: 400ms', fault));
+    expect(withParams(slowed, withFaultsVaried(slowed, BASE, 0, scale).params).faults[0].values.by).toEqual(by);
+  });
+
+  test('multiply the factor of a slowdown in a schedule', () => {
+    const given = { ...BASE, faults: [slow({ node: 'bank', factor: 4, at: '2s', for: '1s' })] };
+    expect(withFaultsVaried(design, given, 0, 3).faults).toMatchObject([{ factor: 12 }]);
   });
 
   test.each([
@@ -178,6 +297,7 @@ components:
     ['users.lb.retries', '2', 'calls: { lb: { retries: 2 } } } # open loop'],
     ['lb.policy', 'least connections', 'type: load balancer, policy: least connections, calls'],
     ['lb.outlier-detection', '{ always eject one: yes }', 'outlier detection: { always eject one: yes }, calls'],
+    ['api.zones', '[a, b]', 'type: server\n    zones: [a, b]\n'],
     ['api.instances', '4', 'replicas: 4 # two zones'],
     ['api.threads', '8', 'type: server\n    threads: 8\n    replicas'],
     ['api.autoscale.max', '8', '{ max: 8 }'],
