@@ -55,10 +55,8 @@ export function candidatesOf(design: Design, params: Values, figures: Figures): 
     const distance = Math.min(distanceOf(address.part), distanceOf(address.to ?? address.part));
     const options = optionsFor(decided, figures);
     const variants = variantsOf(design, decided, options);
-    const hidesHang = ({ move }: Option): boolean =>
-      move === 'loosen' && decision.waits === true && diagnosis.canHangBehind(decided);
     return [...variants, ...options]
-      .filter((one) => !hidesHang(one))
+      .filter((one) => !diagnosis.hidesHang(decided, one))
       .map((one): Candidate => {
         const standing = diagnosis.standingOf(decided, one);
         // A default that no symptom points to is rarely the cause, unless it is a policy for this kind of check.

@@ -95,6 +95,8 @@ const MAX_ATTEMPTS: Decision = {
   topic: 'both',
   more: 'A poison message is tried more often.',
   less: 'Messages are given up sooner.',
+  // A single attempt avoids duplicates only by losing the message of every failed job.
+  least: 2,
   start: 3,
 };
 

@@ -37,6 +37,8 @@ export interface Decision {
   readonly isTimeout?: true;
   /** What a smaller number, or a limit where there was none, gives up. */
   readonly less?: string;
+  /** The smallest number that is worth trying. */
+  readonly least?: number;
   /** The first number for a field without one: the requests in progress or the latency of a healthy run, or a value. */
   readonly start?: 'in progress' | 'latency' | number;
   /** `capacity` buys machines, and `contract` changes the response that users get. */

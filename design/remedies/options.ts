@@ -64,14 +64,14 @@ function quantityOf({
 }
 
 function numbersFor(decided: DecidedField, figures: Figures): readonly Option[] {
-  const { less, effect, addsLoad, isTimeout } = decided.decision;
+  const { less, effect, addsLoad, isTimeout, least = 0 } = decided.decision;
   const more = addsLoad && figures.overloaded.length > 0 ? undefined : decided.decision.more;
   const kind = effect === 'capacity' ? effect : 'tuned';
   const quantity = quantityOf(decided);
   if (quantity === undefined) return [];
   const { now, textOf } = quantity;
   const option = (move: Option['move'], amount: number, givesUp: string | undefined, priority: number, from = now) =>
-    givesUp === undefined
+    givesUp === undefined || Math.round(amount) < least
       ? []
       : [{ value: textOf(amount), kind, givesUp, move, priority, ...(from > 0 && { factor: amount / from }) } as const];
   const start = startOf(decided, figures);

@@ -79,6 +79,7 @@ const CALL: Decisions = {
     answers: ['overload'],
     more: 'The callee has more connections, and more work at once.',
     less: 'Calls wait for a connection during bursts.',
+    least: 2,
     start: 'in progress',
     applies: isNotLoad,
   },

@@ -87,8 +87,15 @@ export class Diagnosis {
     return decided.decision.answers?.find((symptom) => this.#has(decided, symptom));
   }
 
-  /** Returns whether a request behind this field can wait forever. More patience then only hides the missing timeout. */
-  canHangBehind(decided: DecidedField): boolean {
+  #isOfClient({ address }: DecidedField): boolean {
+    return this.#components.get(address.part)?.type.clients !== undefined;
+  }
+
+  /** Returns whether a change makes callers wait longer while a request behind them can wait forever. */
+  hidesHang(decided: DecidedField, { move }: Option): boolean {
+    const { waits, isTimeout } = decided.decision;
+    const addsClientRetries = move === 'add' && !isTimeout && this.#isOfClient(decided);
+    if (!waits || (move !== 'loosen' && !addsClientRetries)) return false;
     return this.#withDependencies(this.#targetsOf(decided)).some(
       (one) =>
         valueOf(one, CALL_TIMEOUT) >= FOREVER || one.calls.some((call) => valueOf(call, CALL_TIMEOUT) >= FOREVER),
@@ -107,7 +114,7 @@ export class Diagnosis {
   /** Returns whether a timeout is off, or is left to the default in the call of a service to a faulty dependency. */
   #lacksTimeout(decided: DecidedField): boolean {
     const { address, value, isWritten } = decided;
-    const isDependency = address.to !== undefined && this.#components.get(address.part)?.type.clients === undefined;
+    const isDependency = address.to !== undefined && !this.#isOfClient(decided);
     return Number(value) >= FOREVER || (isDependency && !isWritten && this.symptomFor(decided) !== undefined);
   }
 

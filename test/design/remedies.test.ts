@@ -161,11 +161,12 @@ checks: [p99 < 200ms]`;
     expect(first).toBe('api.geo.timeout=50ms');
   });
 
+  const longer = ['users.web.timeout=9s', 'users.web.timeout=8s', 'users.web.retries=2', 'web.api.timeout=4s'];
+
   test.each([
     ['timeout: none', []],
-    ['timeout: 500ms', ['users.web.timeout=9s', 'users.web.timeout=8s', 'web.api.timeout=4s']],
+    ['timeout: 500ms', longer],
   ])('with `%s` behind them, callers may wait longer by %j', (call, expected) => {
-    const longer = ['users.web.timeout=9s', 'users.web.timeout=8s', 'web.api.timeout=4s'];
     const options = candidatesFor(text(call));
     expect(longer.filter((one) => options.includes(one))).toEqual(expected);
   });
