@@ -252,6 +252,8 @@ const LAST_WITHOUT = {
   timersFirstAfterPause: Behaviour.v0_8,
   /** A design's load balancer that sets `retries` also retries a read that has timed out. */
   balancerRetriesTimeouts: Behaviour.v0_8,
+  /** The `sync` replicas of `mysql` and `mariadb` are semi-synchronous. */
+  mysqlSemiSync: Behaviour.v0_8,
 } as const;
 
 export type Change = keyof typeof LAST_WITHOUT;
