@@ -25,6 +25,7 @@ const CACHE: Decisions = {
   ttl: { topic: 'both', more: 'Values are stale for longer.', less: 'The store gets more reads.', start: 1_000_000 },
   'ttl jitter': { topic: 'load', values: { '50%': 'Entries expire sooner on average.' }, applies: having('ttl') },
   'single flight': { topic: 'load', values: { yes: 'Readers of a missing key wait for one load.' } },
+  'lock timeout': { topic: 'load', less: 'A slow load can be repeated.', applies: having('single flight') },
   leases: policy({ yes: 'A fill that overlaps a write is discarded, so hot keys miss more often.' }),
   'write policy': policy({
     invalidate: 'The first read after each write misses.',

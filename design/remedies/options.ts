@@ -84,7 +84,8 @@ function numbersFor(decided: DecidedField, figures: Figures): readonly Option[] 
     start === undefined || (now > 0 && !isUnsized)
       ? []
       : [
-          ...option('add', start, givesUp, 0, 0),
+          // Retries hide a failing instance, so they follow the changes that remove it.
+          ...option('add', start, givesUp, addsLoad ? 1 : 0, 0),
           ...(isFromZero ? option('loosen', 4 * start, givesUp, 2, start) : []),
           ...(isFromZero || (now > 0 && now <= 4 * start) ? [] : option('add', 4 * start, givesUp, 2, 0)),
           ...(isTimeout && start === SHORTEST_TIMEOUT ? [] : option('add', start / 2, givesUp, 3, 0)),

@@ -44,6 +44,12 @@ const isNotLoad: Decision['applies'] = ({ isClient }) => !isClient;
 
 const CALL: Decisions = {
   timeout: TIMEOUT,
+  'cache timeout': {
+    topic: 'load',
+    isTimeout: true,
+    less: 'A slow lookup counts as a miss.',
+    applies: having('cache timeout'),
+  },
   retries: {
     ...RETRIES,
     more: 'Retries repeat a write that is not idempotent, and add load during an outage unless they have a `retry budget`.',
@@ -319,6 +325,12 @@ const RATE_LIMITER: Decisions = {
       'fail open': 'While the store is down, nothing is limited.',
       'fail closed': 'While the store is down, every request is rejected.',
     },
+  },
+  'store timeout': {
+    topic: 'load',
+    isTimeout: true,
+    less: 'A slow store counts as failed.',
+    applies: having('store timeout'),
   },
   'store instances': { ...INSTANCES, start: 3 },
   clock: CLOCK,

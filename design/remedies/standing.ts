@@ -1,14 +1,12 @@
 /** Orders changes as an engineer would: first those that remove the cause of a failure, and last those that only absorb it. */
 import type { Design } from '../core/design.ts';
 import { FOREVER } from '../core/special-values.ts';
-import { valueOf } from '../core/field.ts';
-import { CALL_TIMEOUT } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import { typedComponents } from '../language/topology.ts';
 import type { Symptom } from './decision.ts';
 import { isNodeOf, type Figures } from './figures.ts';
 import type { Option } from './options.ts';
-import type { DecidedField } from './owners.ts';
+import { decidedFields, type DecidedField } from './owners.ts';
 
 /** A lower standing is better. */
 export const STANDING = {
@@ -39,10 +37,16 @@ export const STANDING = {
 export class Diagnosis {
   readonly #components: ReadonlyMap<string, Component>;
   readonly #figures: Figures;
+  /** The components that wait for a dependency without a timeout. */
+  readonly #unbounded: ReadonlySet<string>;
 
   constructor(design: Design, figures: Figures) {
     this.#components = new Map(typedComponents(design).map((one) => [one.name, one]));
     this.#figures = figures;
+    const missing = decidedFields(design).filter(
+      ({ decision, value }) => decision.isTimeout && Number(value) >= FOREVER,
+    );
+    this.#unbounded = new Set(missing.map(({ address }) => address.part));
   }
 
   /** Returns the components on which a field acts: the callee of a call or its own component, and their backends. */
@@ -96,10 +100,7 @@ export class Diagnosis {
     const { waits, isTimeout } = decided.decision;
     const addsClientRetries = move === 'add' && !isTimeout && this.#isOfClient(decided);
     if (!waits || (move !== 'loosen' && !addsClientRetries)) return false;
-    return this.#withDependencies(this.#targetsOf(decided)).some(
-      (one) =>
-        valueOf(one, CALL_TIMEOUT) >= FOREVER || one.calls.some((call) => valueOf(call, CALL_TIMEOUT) >= FOREVER),
-    );
+    return this.#withDependencies(this.#targetsOf(decided)).some(({ name }) => this.#unbounded.has(name));
   }
 
   /** Returns whether the instances that a fault has left are too few for the load. */
@@ -124,9 +125,9 @@ export class Diagnosis {
     if (kind === 'capacity' || kind === 'contract') return STANDING[kind];
     if (move === 'loosen' && answers === undefined) return STANDING.slack;
     if (move === 'loosen') return this.#figures.overloaded.length > 0 ? STANDING.queueing : STANDING.patience;
+    if (isTimeout && move === 'add' && this.#lacksTimeout(decided)) return STANDING.missingTimeout;
     if (answers === undefined) return move === 'add' ? STANDING.safeguard : STANDING.mitigation;
     const symptom = this.symptomFor(decided);
-    if (isTimeout && move === 'add' && this.#lacksTimeout(decided)) return STANDING.missingTimeout;
     if (symptom === undefined) return STANDING.incidental;
     if (symptom === 'retry storm') return STANDING.retryControl;
     if (symptom === 'overload') return STANDING.mitigation;

@@ -171,6 +171,17 @@ checks: [p99 < 200ms]`;
     expect(longer.filter((one) => options.includes(one))).toEqual(expected);
   });
 
+  test("is the first change of a limiter's store", () => {
+    const [first] = candidatesFor(`duration: 3s
+components:
+  users: { type: clients, rate: 20/s, calls: gate }
+  gate: { type: rate limiter, rate: 100/s, instances: 2, counters: shared, store timeout: none, calls: api }
+  api: { type: server }
+faults: [{ crash: gate.store, at: 1s }]
+checks: [p99 < 200ms]`);
+    expect(first).toBe('gate.store-timeout=50ms');
+  });
+
   test('is the first remedy @slow', () => {
     expect(optionsOf(remediesOfFixture('call-without-timeout'))[0]).toBe('gateway.counters.timeout=50ms');
   });
