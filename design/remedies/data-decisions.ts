@@ -2,6 +2,7 @@
 import {
   capacity,
   CLOCK,
+  connecting,
   CORES,
   DEDUPLICATION,
   having,
@@ -24,6 +25,7 @@ const CACHE: Decisions = {
   ttl: { topic: 'both', more: 'Values are stale for longer.', less: 'The store gets more reads.', start: 1_000_000 },
   'ttl jitter': { topic: 'load', values: { '50%': 'Entries expire sooner on average.' }, applies: having('ttl') },
   'single flight': { topic: 'load', values: { yes: 'Readers of a missing key wait for one load.' } },
+  'lock timeout': { topic: 'load', less: 'A slow load can be repeated.', applies: having('single flight') },
   leases: policy({ yes: 'A fill that overlaps a write is discarded, so hot keys miss more often.' }),
   'write policy': policy({
     invalidate: 'The first read after each write misses.',
@@ -52,6 +54,7 @@ const REPLICATED_STORE: Decisions = {
     topic: 'both',
     more: 'A failed primary is replaced later.',
     less: 'A short pause causes a failover.',
+    start: 2_000_000,
     applies: having('replicas'),
   },
   'failover policy': {
@@ -93,7 +96,18 @@ const MAX_ATTEMPTS: Decision = {
   topic: 'both',
   more: 'A poison message is tried more often.',
   less: 'Messages are given up sooner.',
+  // A single attempt avoids duplicates only by losing the message of every failed job.
+  least: 2,
   start: 3,
+};
+
+const DEAD_LETTER_QUEUE: Decision = {
+  topic: 'both',
+  choices: connecting(
+    'dead letter queue',
+    ({ name, type }, all) => type.name === 'queue' && !all.some(({ calls }) => calls.some(({ to }) => to === name)),
+    'Dead letters are not processed until they are inspected and sent again.',
+  ),
 };
 
 const QUEUE: Decisions = {
@@ -101,8 +115,10 @@ const QUEUE: Decisions = {
     topic: 'both',
     more: 'The message of a crashed worker waits longer for its next delivery.',
     less: 'A slow job can run twice.',
+    start: 5_000_000,
   },
   'max attempts': MAX_ATTEMPTS,
+  'dead letter queue': DEAD_LETTER_QUEUE,
   priorities: { topic: 'load', values: { yes: 'Messages of low priority can starve.' } },
   ordered: policy({ yes: 'A slow or failing message holds up the others of its key.' }),
   deduplication: DEDUPLICATION,
@@ -139,6 +155,7 @@ const LOG_PROCESSOR: Decisions = {
   'max poll interval': { topic: 'both', more: 'A hung member keeps its partitions for longer.' },
   'max poll records': { topic: 'both', less: 'Smaller batches need more fetches and commits.' },
   'max attempts': MAX_ATTEMPTS,
+  'dead letter queue': DEAD_LETTER_QUEUE,
 };
 
 /** By the name of a component type. */
