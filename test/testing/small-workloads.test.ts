@@ -80,7 +80,8 @@ test('a workload keeps the operations that its failure needs, even at time 0', (
 test("the guide's reporter puts the steps before the counterexample", () =>
   inOwnTurn(() => {
     const guide = readFileSync(new URL('../../docs/guides/write-property-based-tests.md', import.meta.url), 'utf8');
-    const reporter = new Function('fc', `${/^const reporter = [^]*?^};/m.exec(guide)[0]} return reporter;`)(fc);
+    const body = /^function reporter.*\n([^]*?)^}/m.exec(guide)[1];
+    const reporter = new Function('fc', 'details', body).bind(undefined, fc);
     const operations = firstFailing();
     const property = fc.property(fc.constant(FAULTS), (faults) => {
       expectRun(run(storeWith(operations), { faults })).toHold();
