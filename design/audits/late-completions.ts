@@ -22,8 +22,7 @@ function watch(name: string, source: JobSource, targets: readonly LatencyTarget[
   // The time until the successful attempt began, and the length of that attempt.
   const waits = new Histogram();
   const runs = new Histogram();
-  const unfinished = followJobs(view, source, (outcome, { publishedAt, takenAt }) => {
-    if (outcome === 'dropped') return;
+  const { unfinished } = followJobs(view, source, ({ publishedAt, takenAt }) => {
     totals.record(view.now - publishedAt);
     waits.record(takenAt - publishedAt);
     runs.record(view.now - takenAt);

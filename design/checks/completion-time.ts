@@ -1,4 +1,6 @@
 /** Measures completion time: from the publish of a message to the end of its first successful job, across redeliveries. */
+import { undecidedIfHeld } from '../../sim/check/core/not-evaluated.ts';
+import { advice } from '../../sim/check/steady-state/forecast.ts';
 import { clientOfRequest } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,
@@ -8,7 +10,9 @@ import {
   type NodeRef,
   type OptionFields,
   type RunView,
+  type Verdict,
 } from '../../sim/index.ts';
+import { hangLimit } from '../../sim/metrics/hang-limit.ts';
 import type { Subscription } from './consumer-lag.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
 
@@ -31,18 +35,29 @@ interface Job {
   takenAt: Micros;
   /** Whether its publisher was acknowledged. A crash may lose any other message. */
   isStored: boolean;
+  /** The time at which it was dead-lettered, skipped or given up. An attempt that is still running can finish it even then. */
+  droppedAt?: Micros;
 }
 
-/** A job is `dropped` if it is dead-lettered, skipped or given up. */
-type JobListener = (outcome: 'finished' | 'dropped', job: Readonly<Job>) => void;
+/** The jobs that have not finished so far. */
+interface OpenJobs {
+  /** Returns their publish times, without those of dropped jobs. */
+  unfinished(): readonly Micros[];
+  dropped(): readonly Readonly<Job>[];
+}
 
 const isSubscription = (of: JobSource['of']): of is Subscription => 'consumers' in of;
 
 const nodesOf = ({ of }: JobSource): readonly string[] =>
   (isSubscription(of) ? of.consumers : [of]).map(({ id }) => id);
 
-/** Reports each job once, when it ends. Returns a function that gives the publish times of the unfinished jobs. */
-export function followJobs(view: RunView, { of, clients }: JobSource, ended: JobListener): () => readonly Micros[] {
+/** Reports each job once when it finishes, and once if it is dropped before that. */
+export function followJobs(
+  view: RunView,
+  { of, clients }: JobSource,
+  finished: (job: Readonly<Job>) => void,
+  dropped?: () => void,
+): OpenJobs {
   const open = new Map<string, Job>();
   const begin = (id: string): void => {
     if (!open.has(id) && (clients?.some((client) => client.id === clientOfRequest(id)) ?? true))
@@ -53,9 +68,12 @@ export function followJobs(view: RunView, { of, clients }: JobSource, ended: Job
     if (job === undefined) return;
     if (event === 'stored') job.isStored = true;
     else if (event === 'taken') job.takenAt = view.now;
-    else if (event === 'finished' || event === 'dropped') {
+    else if (event === 'dropped' && job.droppedAt === undefined) {
+      job.droppedAt = view.now;
+      dropped?.();
+    } else if (event === 'finished') {
       open.delete(id);
-      ended(event, job);
+      finished(job);
     }
   };
   if (isSubscription(of)) {
@@ -79,13 +97,17 @@ export function followJobs(view: RunView, { of, clients }: JobSource, ended: Job
       if (event === 'sent' && message === 'acknowledge') advance('finished', (payload as { id: string }).id);
     });
   }
-  return () => [...open.values()].flatMap(({ publishedAt, isStored }) => (isStored ? publishedAt : []));
+  return {
+    unfinished: () =>
+      [...open.values()].flatMap((job) => (job.isStored && job.droppedAt === undefined ? job.publishedAt : [])),
+    dropped: () => [...open.values()].filter(({ droppedAt }) => droppedAt !== undefined),
+  };
 }
 
 /**
  * Records the histogram `completion.time` for a queue, or for the first node of a consumer. An unfinished job is in it with its
- * age. The counters `completion.finished` and `completion.dropped` count the jobs that ended. Pass it to a
- * scenario's `audits`.
+ * age. The counters `completion.finished` and `completion.dropped` count the jobs that ended, and
+ * `completion.finished-after-drop` those that are in both. Pass it to a scenario's `audits`.
  */
 export function completionMeter(source: JobSource): Audit {
   const [scope = ''] = nodesOf(checkOptions(source, SOURCE, 'completionMeter'));
@@ -96,11 +118,14 @@ export function completionMeter(source: JobSource): Audit {
       const times = metrics.histogram(scope, 'completion.time');
       const finished = metrics.counter(scope, 'completion.finished');
       const dropped = metrics.counter(scope, 'completion.dropped');
-      const unfinished = followJobs(view, source, (outcome, { publishedAt }) => {
-        if (outcome === 'finished') times.record(view.now - publishedAt);
-        (outcome === 'finished' ? finished : dropped).add();
-      });
-      metrics.includeOpenWaits(scope, 'completion.time', { values: unfinished });
+      const finishedLate = metrics.counter(scope, 'completion.finished-after-drop');
+      const finish = ({ publishedAt, droppedAt }: Readonly<Job>): void => {
+        times.record(view.now - publishedAt);
+        finished.add();
+        if (droppedAt !== undefined) finishedLate.add();
+      };
+      const open = followJobs(view, source, finish, () => dropped.add());
+      metrics.includeOpenWaits(scope, 'completion.time', { values: open.unfinished });
       return () => ({});
     },
   };
@@ -111,9 +136,30 @@ export interface CompletionTimeOptions extends DelayOptions, JobSource {}
 
 const OPTIONS: OptionFields<CompletionTimeOptions> = { ...DELAY_OPTIONS, ...SOURCE };
 
+/** The advice rounds its duration, which must still reach beyond the deadline. */
+const MARGIN = 1.1;
+
+/** `stuck` are the publish times of the jobs that are not yet overdue, but far older than any that has finished. */
+function unlessStuck(
+  verdict: Verdict,
+  stuck: readonly Micros[],
+  { count, late }: Delays,
+  { share, within }: DelayObjective,
+): Verdict {
+  if (stuck.length === 0 || (count - late) / (count + stuck.length) >= share) return verdict;
+  const dueAt = stuck.reduce((a, b) => Math.max(a, b)) + within;
+  const fact = `${stuck.length} unfinished ${stuck.length === 1 ? 'job is' : 'jobs are'} far older than any that finished`;
+  return undecidedIfHeld(
+    verdict,
+    'worsening',
+    `met so far, but ${fact}; ${advice(MARGIN * dueAt)} to see whether it is missed`,
+  );
+}
+
 /**
  * Checks an SLO on the time from the publish of a message to the end of its first successful job. A message that is dead-lettered,
- * dropped, or overdue when the run ends counts as late. One that could still be finished in time is ignored.
+ * dropped, or overdue when the run ends counts as late. One that could still be finished in time is ignored, but leaves
+ * the check undecided if it is far older than any finished job and the budget depends on it.
  */
 export function completionTime(options: CompletionTimeOptions): Check {
   const { of } = checkOptions(options, OPTIONS, 'completionTime');
@@ -132,13 +178,16 @@ export function completionTime(options: CompletionTimeOptions): Check {
     ...objective.description,
     begin(view) {
       const delays = new Delays(objective, view);
-      const unfinished = followJobs(view, options, (outcome, { publishedAt }) =>
-        delays.record(publishedAt, view.now, outcome === 'dropped'),
-      );
+      const open = followJobs(view, options, ({ publishedAt }) => delays.record(publishedAt, view.now));
       return {
         finish() {
-          for (const publishedAt of unfinished()) delays.recordUnfinished(publishedAt, view.end);
-          const verdict = objective.verdict(delays);
+          const stuckBefore = view.end - hangLimit(delays.longest);
+          for (const { publishedAt, droppedAt = view.end } of open.dropped())
+            delays.record(publishedAt, droppedAt, true);
+          const unfinished = open.unfinished();
+          for (const publishedAt of unfinished) delays.recordUnfinished(publishedAt, view.end);
+          const stuck = unfinished.filter((at) => at < stuckBefore && view.end - at <= objective.within);
+          const verdict = unlessStuck(objective.verdict(delays), stuck, delays, objective);
           return isSubscription(of) && delays.count + delays.pending === 0 ? { ...verdict, irrelevant: true } : verdict;
         },
       };

@@ -82,6 +82,7 @@ export class Delays {
   redeliveries: SloCourse | undefined = undefined;
   readonly samples: Sample[] = [];
   private readonly within: Micros;
+  private readonly isCompletion: boolean;
   /** The longest time for which an item is part of the backlog. A job that always fails is late, but is no sign of overload. */
   private readonly backlogLimit: Micros;
 
@@ -93,6 +94,7 @@ export class Delays {
     this.breach = new SloBreach(end);
     this.problem = windowProblem(window, end);
     this.within = within;
+    this.isCompletion = words.isCompletion === true;
     this.backlogLimit = words.isCompletion ? within : Infinity;
   }
 
@@ -100,7 +102,7 @@ export class Delays {
   record(from: Micros, to: Micros, isLost = false): void {
     this.count++;
     if (this.view.wantsPlots === true) this.samples.push({ at: to, value: to - from, limit: this.within });
-    this.longest = Math.max(this.longest, to - from);
+    if (!isLost || !this.isCompletion) this.longest = Math.max(this.longest, to - from);
     const isLate = to - from > this.within || isLost;
     const lateAt = Math.min(to, from + this.within);
     (this.windows ?? this.breach).add(from, isLate ? lateAt : undefined, lateAt);
@@ -129,8 +131,8 @@ export class DelayObjective {
   readonly within: Micros;
   readonly window: Micros | undefined;
   readonly words: DelayWords;
+  readonly share: number;
   private readonly name: string;
-  private readonly share: number;
 
   /** @throws ConfigError if an option is invalid. `where` is the name of the function that received them. */
   constructor(options: DelayOptions, where: string, words: DelayWords) {
@@ -162,7 +164,7 @@ export class DelayObjective {
       return `waited at most ${limit} ${place}${period}; the longest wait was ${durationText(longest)}`;
     return [
       `${place} completed within ${limit}${period}`,
-      `the longest took ${overdue > 0 ? 'at least ' : ''}${durationText(longest)}`,
+      ...(longest > 0 ? [`the longest took ${overdue > 0 ? 'at least ' : ''}${durationText(longest)}`] : []),
       ...(overdue > 0 ? [`${overdue} overdue at the end`] : []),
       ...(lost > 0 ? [`${lost} dead-lettered or dropped`] : []),
     ].join('; ');

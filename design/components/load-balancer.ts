@@ -35,8 +35,8 @@ const TIMEOUT = timeoutField('The maximum time to wait for each backend.', '1s')
 const CONNECT_TIMEOUT = field(
   'connect timeout',
   period,
-  'The time within which a backend must accept a new connection. A request that never connected is retried, even a write. `timeout` includes this time.',
-  { absent: 'requests use open connections, so the outcome on a dead backend is unknown' },
+  'The time within which a backend must accept a new connection. A request that never connected is retried, even a write. `timeout` includes this time. The handshake needs a round trip, but adds no latency.',
+  { absent: 'requests use open connections, so the outcome on a dead backend is unknown', keywords: none(ABSENT) },
 );
 const BACKEND_RETRIES = field(
   'retries',

@@ -1,5 +1,4 @@
 /** The decisions about calls, and about the components that route, limit and serve requests. */
-import { EFFECT_CHECKS } from '../framework/optimism.ts';
 import {
   capacity,
   CLOCK,
@@ -251,11 +250,7 @@ const LOAD_BALANCER: Decisions = {
       ...RETRY_ON.values,
       errors: 'A write can be applied twice.',
     },
-    // Only a check can show that a repeated write does no harm.
-    choices: ({ design }) =>
-      design.checks.some(({ name }) => EFFECT_CHECKS.test(name))
-        ? { 'write timeouts': 'A write that timed out is sent again, so every write must be idempotent.' }
-        : {},
+    // `write timeouts` is not offered, because a few runs rarely hit the window in which a write is repeated.
   },
   'health check': {
     topic: 'load',

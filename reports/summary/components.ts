@@ -116,7 +116,7 @@ function completionOf(nodes: readonly string[], metrics: NodeMetrics): Pick<Comp
   const times = metrics.histogram(nodes, 'completion.time');
   const time = latencySummary(times);
   const unfinished = times.count - metrics.total(nodes, 'completion.finished');
-  const dropped = metrics.total(nodes, 'completion.dropped');
+  const dropped = metrics.total(nodes, 'completion.dropped') - metrics.total(nodes, 'completion.finished-after-drop');
   return time === undefined && dropped === 0 ? {} : { completion: { ...(time && { time }), unfinished, dropped } };
 }
 

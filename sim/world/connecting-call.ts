@@ -2,8 +2,8 @@
  * A call that first opens its own connection. Until the callee's machine has accepted that, a failure is definite, because
  * the request has not been sent. The kernel accepts a connection even if the process is paused or overloaded.
  *
- * Simplified: the request travels with the handshake, which so takes no round trip and needs only one direction. A request
- * that arrives after its caller has given up connecting is dropped.
+ * Simplified: the request travels with the handshake, which so adds no latency. It is dropped unless the handshake's response
+ * could return in time, over an open link that is as fast as the way there.
  */
 import { NO_EVENT } from '../kernel/event-queue.ts';
 import { durationText, type Micros } from '../base/time.ts';
@@ -14,6 +14,7 @@ import type { Node } from './node.ts';
 export class ConnectingCall extends CallOp {
   private connection: 'opening' | 'open' | 'abandoned' = 'opening';
   private limit: Micros = 0;
+  private sentAt: Micros = 0;
   /** The time at which the whole call times out, while its alarm is that of the connection. */
   private dueAt: Micros | undefined = undefined;
 
@@ -25,13 +26,18 @@ export class ConnectingCall extends CallOp {
   }
 
   protected override firstAlarm({ world }: Node): Micros {
+    this.sentAt = world.now;
     if (this.limit < this.timeout) this.dueAt = world.now + this.timeout;
     return this.limit;
   }
 
   /** Called when the request reaches the callee's machine. Returns false if it must be dropped. */
-  connect({ status }: Node): boolean {
-    if (this.connection === 'opening' && (status === 'up' || status === 'paused')) this.connection = 'open';
+  connect(callee: Node): boolean {
+    const { status, world } = callee;
+    if (this.connection === 'opening' && (status === 'up' || status === 'paused')) {
+      const isInTime = 2 * (world.now - this.sentAt) <= this.limit;
+      this.connection = isInTime && !world.network.isBlocked(callee, this.callerNode as Node) ? 'open' : 'abandoned';
+    }
     return this.connection !== 'abandoned';
   }
 

@@ -495,6 +495,14 @@ export class Network {
     return true;
   }
 
+  /** Returns whether a partition or a clog stops the messages from one node to another. */
+  isBlocked(from: Node, to: Node): boolean {
+    if (!this.mayIntercept || from === to) return false;
+    const link = this.link(from, to);
+    this.refresh(link);
+    return link.drops.length > 0 || link.holds.length > 0;
+  }
+
   get mayIntercept(): boolean {
     return this.cutting > 0 || this.stalled > 0;
   }

@@ -44,7 +44,21 @@ describe('in a queue', () => {
     const overdue = runOf(parts, ['completion time: < 5s'], KILL);
     expect(overdue.status).toBe('violated');
     expect(completionOf(overdue).unfinished).toBe(overdue.verdicts[0].pending);
-    expect(statusOf(parts, '< 2m', KILL)).toBe('held');
+  });
+
+  test('a job that is stuck but not yet overdue leaves the check undecided, unless the budget covers it @slow', () => {
+    const parts = queue('visibility timeout: 1m', 'latency: 500ms');
+    expect([statusOf(parts, '< 2m', KILL), statusOf(parts, 'p50 < 2m', KILL)]).toEqual(['undecided', 'held']);
+    const busy = [USERS.replace('until: 4s, ', ''), ...queue('', 'latency: 1500ms')];
+    const inProgress = runLines({ parts: busy, promises: ['completion time: < 2m'], seconds: 8 });
+    expect([inProgress.status, inProgress.verdicts[0].pending > 0]).toEqual(['held', true]);
+  });
+
+  test('a job that succeeds after its message was given up is complete @slow', () => {
+    const result = runOf(queue('visibility timeout: 200ms, max attempts: 1', 'latency: 500ms'), [
+      'completion time: < 1s',
+    ]);
+    expect([result.status, completionOf(result).dropped]).toEqual(['held', 0]);
   });
 
   test('a dropped message is late under any limit, and counts against the budget @slow', () => {

@@ -204,9 +204,9 @@ checks: { availability: 99.9%${checks} }`;
     expect(optionsOf(remediesOf(text(reads)).remedies)[0]).toBe(expected);
   });
 
-  test('may repeat writes only if a check would notice duplicates', () => {
-    const mayRepeat = (checks) => candidatesFor(text('50%', checks, '7s')).includes('lb.retry-on=write timeouts');
-    expect(['', ', effects: exactly once'].map(mayRepeat)).toEqual([false, true]);
+  test('is never told to repeat writes that have timed out', () => {
+    const candidates = candidatesFor(text('50%', ', effects: exactly once', '7s'));
+    expect(candidates.filter((one) => one.endsWith('timeouts'))).toEqual(['lb.retry-on=timeouts']);
   });
 });
 

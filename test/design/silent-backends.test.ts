@@ -58,6 +58,11 @@ describe('a write', () => {
     expect([outcomesOf(result), statusesOf(result)]).toEqual([['ok'], ['held']]);
   });
 
+  test('does not connect to a backend that cannot respond', () => {
+    const result = balanced('connect timeout: 100ms', ['partition one way: api.1 -> lb, at: 1s, for: 2s']);
+    expect([outcomesOf(result), statusesOf(result)]).toEqual([['ok'], ['held']]);
+  });
+
   test('that never connected fails definitely if it is not retried', () => {
     expect(outcomesOf(balanced('connect timeout: 100ms, retries: 0', CRASH))).toEqual(['fail', 'ok']);
     expect(outcomesOf(balanced('retries: 0', CRASH))).toEqual(['info', 'ok']);
@@ -68,6 +73,19 @@ describe('a write', () => {
     const result = balanced('retry on: write timeouts, connect timeout: 100ms', faults);
     expect(outcomesOf(result)).toEqual(['info']);
   });
+});
+
+test.each([
+  ['50ms', ['fail']],
+  ['200ms', ['ok']],
+  ['none', ['ok']],
+])('a connection needs a round trip of 80 ms within a connect timeout of %s', (timeout, expected) => {
+  const parts = [
+    'users: { type: clients, rate: 5/s, until: 3s, region: east, calls: lb }',
+    `lb: { type: load balancer, region: east, connect timeout: ${timeout}, calls: api }`,
+    'api: { type: server, region: west }',
+  ];
+  expect(outcomesOf(runLines({ parts, network: '{ between regions: 40ms }' }))).toEqual(expected);
 });
 
 test('failed connections eject a backend', () => {
