@@ -164,6 +164,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
   embedded: [SWITCH],
   retries: ['0, 2', 'it-next: { service time: 100ms, max queue: 0 }'],
   'retry on': ['unreachable, read errors', 'it-next: { error rate: 50% }'],
+  'connect timeout': ['50ms, 500ms', fault('crash: it-next.1', '1s')],
   'health check': ['50ms, 500ms'],
   ...under('', BALANCER_CHECKS, {
     'health check timeout': ['20ms, 1s'],

@@ -50,6 +50,7 @@ const databaseOf = (b: Builder): string =>
       {},
       {},
       { replicas: '1, sync' },
+      { replicas: '1, sync', 'replica timeout': '500ms', 'request timeout': '2s' },
       { replicas: '1, semi-sync', 'semi sync timeout': '10s' },
       { replicas: '1, sync', strict: 'yes' },
       { replicas: '2, sync', 'failover policy': 'majority' },
@@ -107,6 +108,7 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
       { replicas: '2, sync', 'failover policy': 'majority' },
       { engine: 'lsm' },
       { engine: 'btree' },
+      { replicas: '1, sync', 'replica timeout': '500ms', 'request timeout': '2s' },
       replicasOf(b),
     );
     const name = b.add('kv store', { ...b.serviceTime(), ...layout });

@@ -185,7 +185,7 @@ export class Builder {
         ),
         ...this.mix(CALL_SETTINGS),
         ...(callee.isReplicated === true && this.pick(false, true) ? { 'read from': 'primary' } : {}),
-        ...(cache === 'option' ? { cache: name } : {}),
+        ...(cache === 'option' ? { cache: name, ...this.pick({}, { 'cache timeout': '50ms' }) } : {}),
       };
     }
     const name = this.add('server', {

@@ -53,7 +53,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     ],
     [{ 'panic threshold': '50%' }, { 'slow start': '2s' }],
     [{ timeout: '2s' }, { retries: 1 }],
-    [{ 'retry on': 'errors' }],
+    [{ 'retry on': 'errors' }, { 'retry on': 'timeouts' }, { 'connect timeout': '500ms' }],
   ],
   clients: [
     [{ skew: 'uniform' }, { skew: 1.5 }],
@@ -65,13 +65,17 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     ],
   ],
   'kv store': [connections, [{ deduplication: 'yes' }]],
-  'sql database': [connections, [{ deduplication: 'yes' }], [{ endpoints: { report: { 'service time': '2ms' } } }]],
+  'sql database': [
+    connections,
+    [{ deduplication: 'yes' }, { 'idle transaction timeout': '10s' }],
+    [{ endpoints: { report: { 'service time': '2ms' } } }],
+  ],
   cache: [
     [{ instances: 3 }, { instances: 3, sharding: 'modulo' }, { instances: 3, 'virtual nodes': 8 }],
     [{ capacity: 5 }, { capacity: 5, eviction: 'lfu' }],
     [{ ttl: '500ms' }, { ttl: '500ms', clock: 'wall' }, { ttl: '500ms', 'ttl jitter': '10%' }],
     [{ 'single flight': 'yes' }],
-    [{ leases: 'yes' }],
+    [{ leases: 'yes' }, { leases: 'yes', 'lock timeout': '5s' }],
     [{ 'hit rate': '80%', 'working set': 50 }],
     [{ 'service time': '200us', cores: 2 }],
   ],
@@ -85,7 +89,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
   'rate limiter': [[{ rate: ['5000/s', '2000/s from 3s'] }]],
   dns: [
     ['nearest', 'failover', 'weighted', 'multivalue'].map((policy) => ({ policy })),
-    [{ ttl: '1s' }, { instances: 2, resolvers: 3 }],
+    [{ ttl: '1s' }, { instances: 2, resolvers: 3 }, { 'query timeout': '2s' }],
     [{ 'serve stale': '5s' }, { 'ignore ttl': { share: '10%', for: '3s' } }],
     [
       {
@@ -107,7 +111,7 @@ export const LIMITER_SETTINGS: Groups = [
   [
     { instances: 2 },
     { instances: 2, counters: 'shared', 'on failure': 'fail open' },
-    { counters: 'shared', 'store instances': 2, 'on failure': 'local counters' },
+    { counters: 'shared', 'store instances': 2, 'store timeout': '100ms', 'on failure': 'local counters' },
   ],
   [{ clock: 'wall' }],
 ];
