@@ -75,10 +75,10 @@ export function accountOf(result: RunResult, decisiveAt?: Micros): Account<Step>
         : { ...step, row: 0 },
     );
   const violation = drafts.find(({ kind }) => kind === 'violation');
-  // A violation that is later than its row has no event, and so no causal past.
-  const isEvent = violation !== undefined && result.trace?.at[violation.row - 1] === violation.at;
-  const past = result.trace && isEvent ? causalPast(result.trace, [violation.row]) : undefined;
-  const isCause = ({ kind, row }: Draft): boolean => EVENTS.includes(kind) && past?.[row] === 1;
+  const past = result.trace && violation && causalPast(result.trace, [violation.row]);
+  // A violation that is later than its row, such as a missed deadline, is no event of one node. All earlier events precede it.
+  const lateAt = violation && violation.at > (result.trace?.at[violation.row - 1] ?? Infinity) ? violation.at : -1;
+  const isCause = ({ kind, row, at }: Draft): boolean => EVENTS.includes(kind) && (past?.[row] === 1 || at <= lateAt);
   const rank = ({ kind, row }: Draft): number =>
     ORDER.indexOf(EVENTS.includes(kind) || (kind === 'fault' && row > 0) ? 'event' : kind);
   const steps = drafts

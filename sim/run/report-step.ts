@@ -33,7 +33,7 @@ export interface Step {
   readonly operation?: number;
   /** The id of the fault that the step describes. */
   readonly fault?: string;
-  /** Set if the step is in the causal past of the violating event, if there is one. Others are concurrent with it, or come later. */
+  /** Set if the step is in the causal past of the violating event. Others are concurrent with it, or come later. */
   readonly isCause?: true;
 }
 

@@ -46,8 +46,8 @@ oneIn(
   expect(trace.at[violation.row - 1]).toBeGreaterThanOrEqual(page.opening[0]);
   expect(trace.at[violation.row - 1]).toBeLessThanOrEqual(page.opening[1]);
 
-  const isEvent = trace.at[violation.row - 1] === violation.at;
-  const isInPast = isEvent ? happenedBefore(trace, violation.row) : () => false;
+  const isLater = trace.at[violation.row - 1] < violation.at;
+  const isInPast = isLater ? (row) => trace.at[row - 1] <= violation.at : happenedBefore(trace, violation.row);
   const events = steps.filter(({ kind }) => kind === 'event' || kind === 'phase' || kind === 'operation');
   expect(events.map(({ isCause }) => isCause === true)).toEqual(events.map(({ row }) => isInPast(row)));
   expect(events.map(({ row }) => trace.at[row - 1])).toEqual(events.map(({ at }) => at));
