@@ -10,7 +10,7 @@ const root = temporaryFolder('strict');
 const LAGGING = `question: Does the store fail over?
 duration: 10s
 components:
-  writers: { type: clients, rate: 15/s, reads: 0%, calls: { rows: { retries: 2 } } }
+  writers: { type: clients, rate: 15/s, reads: 0%, calls: { rows: { timeout: 1s, retries: 2 } } }
   rows: { type: kv store, replicas: 1, replication lag: 700ms }
 faults: [{ crash: rows.1, at: 4s }]
 checks: { recovery: within 3s }
