@@ -1,6 +1,4 @@
 /** Measures completion time: from the publish of a message to the end of its first successful job, across redeliveries. */
-import { undecidedIfHeld } from '../../sim/check/core/not-evaluated.ts';
-import { advice } from '../../sim/check/steady-state/forecast.ts';
 import { clientOfRequest } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,
@@ -12,7 +10,7 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/index.ts';
-import { hangLimit } from '../../sim/metrics/hang-limit.ts';
+import { advice, hangLimit, undecidedIfHeld } from '../../sim/internal.ts';
 import type { Subscription } from './consumer-lag.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
 

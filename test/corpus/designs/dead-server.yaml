@@ -13,7 +13,7 @@ components:
       health check: every 1s,
       calls: web,
     }
-  web: { type: server, instances: 3, calls: { db: { timeout: 500ms } } }
+  web: { type: server, instances: 3, calls: { db: { timeout: 500ms, retries: 3 } } }
   db: { type: postgres, replicas: '2, semi-sync', failover: 2s, failover policy: majority }
 faults:
   - { crash: web.1, at: 3s }
