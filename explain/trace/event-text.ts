@@ -159,7 +159,7 @@ export class EventText {
       !events.isContinued(event) &&
       events.changesOf(event).length === 0 &&
       frequencies.usuallyChangesState(event);
-    const unchanged = events.isPartlyHidden(event) ? 'no public field changes' : 'its state does not change';
+    const unchanged = events.isPartlyHidden(event) ? 'no change of its state is recorded' : 'its state does not change';
     return [isIgnored ? unchanged : undefined, ...this.writes(event), ...this.messages(event, isOnlyEffect)].filter(
       (effect) => effect !== undefined,
     );
