@@ -1,4 +1,4 @@
-/** Lists the timeouts that a design leaves at an optimistic default, and tells whether one has expired in a run. */
+/** Lists the timeouts that a design leaves at an optimistic default, and counts how often they expire in a run. */
 import { CallError, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
 import type { CallDesign } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';

@@ -45,7 +45,7 @@ function startOf({ address, decision }: DecidedField, { calm, p99Us, rates }: Fi
   if (start === 'latency') return 2 * latency;
   if (start !== 'in progress') return start;
   const own = Object.entries(rates).filter(([node]) => isNodeOf(node, address.part));
-  // Little's law, with room for bursts.
+  // Little's law, with headroom for bursts.
   return Math.max(4, (2 * latency * sum(own.map(([, rate]) => rate))) / (1e6 * Math.max(1, own.length)));
 }
 

@@ -401,7 +401,7 @@ export class Context<S = unknown> {
   }
 
   /**
-   * Tells observers about the progress of a message at this node.
+   * Notifies observers of the progress of a message at this node.
    * @internal
    */
   announceMessage(event: MessageEvent, id: string, type?: string, key?: string): void {

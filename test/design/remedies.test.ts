@@ -204,7 +204,7 @@ checks: { availability: 99.9%${checks} }`;
     expect(optionsOf(remediesOf(text(reads)).remedies)[0]).toBe(expected);
   });
 
-  test('is never told to repeat writes that have timed out', () => {
+  test('is never offered a retry of writes that have timed out', () => {
     const candidates = candidatesFor(text('50%', ', effects: exactly once', '7s'));
     expect(candidates.filter((one) => one.endsWith('timeouts'))).toEqual(['lb.retry-on=timeouts']);
   });
