@@ -48,10 +48,11 @@ export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenari
  * report says that it cannot be rerun.
  */
 export async function withPageEngines(loaded: readonly LoadedScenario[]): Promise<LoadedScenario[]> {
+  const wanted = loaded.filter((one) => !hasAsyncNodes(one));
   // Variants of one scenario share a file, and therefore a script.
-  const ours = new Map(loaded.filter(({ bundle }) => bundle === undefined).map((one) => [keyOf(one), moduleOf(one)]));
+  const ours = new Map(wanted.filter(({ bundle }) => bundle === undefined).map((one) => [keyOf(one), moduleOf(one)]));
   // Programs always need Node, which the bundler would only report after reading all their runtime.
-  const own = [...new Set(loaded.flatMap(({ bundle }) => bundle ?? []))].filter((code) => !hasPrograms(code));
+  const own = [...new Set(wanted.flatMap(({ bundle }) => bundle ?? []))].filter((code) => !hasPrograms(code));
   const parts = new Map<string, string>();
   await Promise.all([
     // Bundling them together is much faster than bundling each one.

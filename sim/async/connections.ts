@@ -143,11 +143,12 @@ export class Connections implements EndOwner {
     const timeout = new Delay(RESET_AFTER);
     loop.begin(timeout, () => end.end(connectionReset(`the connection to ${to.id} timed out`)));
     return new Promise((resolve, reject) => {
-      end.opened = (error) => {
+      const opened: typeof end.opened = (error) => {
         timeout.cancel();
         if (error) reject(toError(error, site));
         else resolve(end.connection(loop, inContext));
       };
+      end.opened = opened;
     });
   }
 

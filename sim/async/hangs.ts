@@ -4,6 +4,7 @@
  * Nearly every run ends with an operation in flight, and only a longer run can tell a hang from a slow operation. That costs a
  * second run, so it is made only for operations that are overdue. This filter can miss a hang in one run, but never causes an alarm.
  */
+import { Attachment } from '../base/attachment.ts';
 import { groupBy, valueAt } from '../base/collections.ts';
 import { ConfigError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
@@ -289,7 +290,7 @@ function budgetOf(world: World, oldest: Pending, until: Micros): () => boolean {
   };
 }
 
-const all = new WeakMap<World, Hangs>();
+const all = new Attachment<World, Hangs>();
 
 export const hangsOf = (world: World): Hangs => valueAt(all, world, () => new Hangs(world));
 

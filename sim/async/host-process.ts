@@ -87,9 +87,8 @@ export function withModuleCache<T>(cache: NodeJS.Dict<NodeJS.Module>, load: () =
   }
 }
 
-/** Returns a scope in which no `AsyncLocalStorage` has a store. Node keeps the stores in one of these two kinds of field. */
-export function emptyContext(): AsyncResource {
-  const resource = new (builtIn('node:async_hooks').AsyncResource)('orrery');
+/** Removes the store of every `AsyncLocalStorage` from a scope. Node keeps the stores in one of these two kinds of field. */
+export function removeStores(resource: AsyncResource): AsyncResource {
   for (const key of Object.getOwnPropertySymbols(resource))
     if (key.description === 'kResourceStore' || key.description === 'context_frame')
       Reflect.set(resource, key, undefined);

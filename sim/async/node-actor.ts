@@ -1,4 +1,5 @@
 /** To the engine, an async node is an actor whose events are the turns of an event loop. */
+import { Attachment } from '../base/attachment.ts';
 import { valueAt } from '../base/collections.ts';
 import { DEFAULT_CHECKS, type DefaultChecks } from '../check/core/default-checks.ts';
 import type { Actor } from '../world/actor.ts';
@@ -19,7 +20,7 @@ interface Runtime {
   turns?: Turns;
 }
 
-const runtimes = new WeakMap<World, Runtime>();
+const runtimes = new Attachment<World, Runtime>();
 
 function runtimeOf(world: World): Runtime {
   return valueAt(runtimes, world, () => {

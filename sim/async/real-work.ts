@@ -4,6 +4,7 @@
  * work has escaped refused-io.ts and computations.ts. It cannot finish during a run, so it is an error.
  */
 import { callerPackage } from '../base/source-line.ts';
+import type { Owner, Replacement } from '../world/host-functions.ts';
 import { DISPOSE } from '../world/host-timer.ts';
 import { startTimer } from '../world/host-timers.ts';
 import type { SimulatedHost } from '../world/simulated-host.ts';
@@ -60,6 +61,20 @@ const NAMES: readonly (readonly [RegExp, string])[] = [
   [/^PROCESS/, CHILD],
   [/^WORKER|^MESSAGEPORT/, THREAD],
 ];
+
+const isUsualDelay = (delay: unknown): boolean => typeof delay === 'number' && delay >= 0 && delay < 2 ** 31;
+
+/** A shortcut for the commonest timer. Adopting one defines accessors, which are slow and keep a finished world alive. */
+const sleep: Replacement = {
+  call(host, args, original, self) {
+    const [delay, value, options] = args;
+    return host.isInTurn && isUsualDelay(delay) && options === undefined
+      ? new Promise((resolve) => startTimer(host, 'setTimeout', [resolve, delay, value]))
+      : Reflect.apply(original, self, args);
+  },
+};
+
+export const SLEEP: Owner = { path: ['node:timers/promises'], replacements: { setTimeout: sleep } };
 
 /** The work of one run. */
 export class RealWork {

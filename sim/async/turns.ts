@@ -13,7 +13,7 @@ import { MESSAGE_PORTS } from './message-ports.ts';
 import { HOST_NAME, keepEnvironment, separateProcess } from './separate-process.ts';
 import { SharedGlobals } from './own-globals.ts';
 import { acceptOuterObjects } from './platform-objects.ts';
-import { RealWork } from './real-work.ts';
+import { RealWork, SLEEP } from './real-work.ts';
 import { refusedIo } from './refused-io.ts';
 
 let owners: readonly Owner[] | undefined;
@@ -38,7 +38,14 @@ export class Turns {
       );
     this.host = guards.host;
     this.realWork = new RealWork(this.host);
-    owners ??= withRealHost(() => [...refusedIo(), ...computations(), ...MESSAGE_PORTS, ASYNC_STORAGE, HOST_NAME]);
+    owners ??= withRealHost(() => [
+      ...refusedIo(),
+      ...computations(),
+      ...MESSAGE_PORTS,
+      ASYNC_STORAGE,
+      HOST_NAME,
+      SLEEP,
+    ]);
     const outer = innermost;
     // oxlint-disable-next-line no-this-alias -- The next run must find this one.
     innermost = this;

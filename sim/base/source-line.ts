@@ -1,4 +1,5 @@
 /** Finds the line of the user's code that has called the engine. */
+import { valueAt } from './collections.ts';
 
 const FRAME = /(?:\(|at (?:async )?|@)((?:\w+:|\/).*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
 const CALLEE = /^\s*at (?:async )?(.*?) \(/;
@@ -28,19 +29,30 @@ const bundles = new Map<string, SourceMap>();
 /** Makes the frames of the script `name` refer to its sources. Lines and columns start at 1. */
 export const mapBundle = (name: string, map: SourceMap): void => void bundles.set(name, map);
 
+function parseFrame(text: string): Frame | null {
+  const [, location, line, column] = FRAME.exec(text.replaceAll('\\', '/')) ?? [];
+  if (location === undefined) return null;
+  const map = bundles.get(location);
+  const position = map
+    ? map(Number(line), Number(column))
+    : { file: location.replace(/^file:\/\//, ''), line: Number(line) };
+  return position ? { ...position, callee: CALLEE.exec(text)?.[1] ?? '', location, isExecutor: false } : null;
+}
+
+/** A report reads thousands of stacks, which have few distinct lines. */
+const parsed = new Map<string, Frame | null>();
+const MAX_PARSED = 5_000;
+
 function framesOf(site: Error | undefined): Frame[] {
-  return String(site?.stack)
-    .split('\n')
-    .flatMap((text, i, all) => {
-      const [, location, line, column] = FRAME.exec(text.replaceAll('\\', '/')) ?? [];
-      if (location === undefined) return [];
-      const map = bundles.get(location);
-      const position = map
-        ? map(Number(line), Number(column))
-        : { file: location.replace(/^file:\/\//, ''), line: Number(line) };
-      const isExecutor = all[i + 1]?.includes('new Promise (<anonymous>)') === true;
-      return position ? { ...position, callee: CALLEE.exec(text)?.[1] ?? '', location, isExecutor } : [];
-    });
+  if (parsed.size > MAX_PARSED) parsed.clear();
+  const frames: Frame[] = [];
+  const lines = String(site?.stack).split('\n');
+  for (const [i, text] of lines.entries()) {
+    const frame = valueAt(parsed, text, () => parseFrame(text));
+    if (frame === null) continue;
+    frames.push(lines[i + 1]?.includes('new Promise (<anonymous>)') ? { ...frame, isExecutor: true } : frame);
+  }
+  return frames;
 }
 
 /** Returns the frames outside Orrery and Node, the innermost first. `own` is an error that the engine has created. */
@@ -48,9 +60,9 @@ function foreignFrames(site: Error | undefined, own: Error | undefined, ownFolde
   const frames = framesOf(site);
   const root = ROOT.exec((own === site ? frames : framesOf(own))[0]?.file ?? '')?.[1];
   if (root === undefined) return [];
-  return frames.filter(
-    ({ file }) => !file.startsWith('node:') && ownFolders.every((one) => !file.startsWith(root + one)),
-  );
+  const isOwn = (file: string): boolean =>
+    file.startsWith(root) && ownFolders.some((one) => file.startsWith(one, root.length));
+  return frames.filter(({ file }) => !file.startsWith('node:') && !isOwn(file));
 }
 
 /** Returns the frames outside Orrery, Node and packages, the innermost first. See `sourceLines` for `own`. */

@@ -1,4 +1,5 @@
 /** `exercise` turns one async class into a scenario. The class runs on a single async node, and Orrery generates its use. */
+import { Attachment } from '../base/attachment.ts';
 import { addHostedNode } from '../async/node-actor.ts';
 import { callerFolder, mainOfFile } from '../async/node-file.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -84,8 +85,8 @@ const NODE = 'app';
 const UNBOUNDED = NEVER / 2;
 
 /** The worlds of the further runs that compare capacity. */
-const comparisons = new WeakMap<World, Comparison>();
-const sessions = new WeakMap<World, Session>();
+const comparisons = new Attachment<World, Comparison>();
+const sessions = new Attachment<World, Session>();
 
 class ExerciseChecks implements DefaultChecks {
   readonly warnings = [];

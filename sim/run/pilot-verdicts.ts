@@ -118,6 +118,15 @@ class EventCounts {
   }
 }
 
+/** A generator function that is created for each run would keep its world alive through its prototype. */
+function* concluding(
+  rest: Slices<EngineStatistics | undefined>,
+  conclude: (engine: EngineStatistics) => void,
+): Slices<Conclusion> {
+  const engine = yield* rest;
+  return engine && (() => conclude(engine));
+}
+
 export interface PilotVerdicts {
   readonly faults: FaultSchedule;
   /** Absent if only a plain run can give it. */
@@ -162,7 +171,7 @@ export function evaluatedPilotRun(
     const board = new CheckRunner(world, span, own.map(watching), steadyStateRules(scenario.steadyState?.(built)));
     const audits = (scenario.audits?.(built) ?? []).filter(runsInSearch).map((audit) => audit.begin(board.view));
     const counts = new EventCounts(world);
-    function* finish(live: LiveFaults, limits: Limits, guard: HangGuard): Slices<Conclusion> {
+    const finish = (live: LiveFaults, limits: Limits, guard: HangGuard): Slices<Conclusion> | undefined => {
       // Constructors have validated these faults, and a storm has many.
       const planned = chosen.toSorted((a, b) => a.at - b.at);
       const faults = complete(planned);
@@ -175,14 +184,12 @@ export function evaluatedPilotRun(
       const { checks } = recovery;
       for (const check of checks.slice(own.length)) board.add(check);
       const readers = new HistoryReaders(world, board.view);
-      const engine = yield* counts.runToEnd(live, end, limits, guard);
-      if (engine === undefined) return;
-      const ended = { planned, injector: live.injector, healed, recovery, readers, engine, declared, checks, board };
-      return () => {
-        const plain = { ...ended, audits, params: options.params, isBaseline: false, hasOwnFaults: () => false };
+      const ended = { planned, injector: live.injector, healed, recovery, readers, declared, checks, board, audits };
+      return concluding(counts.runToEnd(live, end, limits, guard), (engine) => {
+        const plain = { ...ended, engine, params: options.params, isBaseline: false, hasOwnFaults: () => false };
         verdicts = { faults, result: evaluate(scenario, world, options, plain) };
-      };
-    }
+      });
+    };
     return { count: () => counts.count(), finish };
   };
   const follow = (faults: readonly Fault[]): void => {

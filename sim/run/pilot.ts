@@ -40,7 +40,7 @@ interface Evaluation {
   /** Called before each event. */
   count(): void;
   /** Called when the pilot is done. Handles the remaining events, and returns the function that evaluates the checks. */
-  finish(live: LiveFaults, limits: Limits, guard: HangGuard): Slices<Conclusion>;
+  finish(live: LiveFaults, limits: Limits, guard: HangGuard): Slices<Conclusion> | undefined;
 }
 
 /** It runs outside the slices, because a check may take any time. */

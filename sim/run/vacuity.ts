@@ -1,4 +1,5 @@
 /** The signs that runs of custom actors have passed vacuously, that is, without testing anything. */
+import { Attachment } from '../base/attachment.ts';
 import type { ConstantCheck, Vacuity } from '../base/vacuity-warnings.ts';
 import { constantCheckFinder } from '../check/core/constant-inputs.ts';
 import type { World } from '../world/world.ts';
@@ -18,7 +19,7 @@ export function callVacuity({ nodes }: World, firstFaultAt: Micros = Infinity): 
 }
 
 /** The key is a result's list of verdicts, which its copies share. */
-const finders = new WeakMap<RunResult['verdicts'], () => Vacuity | undefined>();
+const finders = new Attachment<RunResult['verdicts'], () => Vacuity | undefined>();
 
 /** Prepares `vacuityOf` for a finished run. */
 export function keepVacuity({ faults, verdicts }: RunResult, world: World): void {

@@ -86,7 +86,7 @@ class Exchange implements Reader {
   private isSent = false;
   private cancelBody: (() => void) | undefined = undefined;
   private incoming: IncomingBody | undefined = undefined;
-  private readonly aborted = (): void => this.fail(this.outgoing.signal?.reason);
+  private readonly aborted = this.abort.bind(this);
 
   constructor(web: WebNode, target: Node, outgoing: Outgoing, caller: Caller) {
     const kept = web.takeIdle(outgoing.url.origin);
@@ -148,5 +148,9 @@ class Exchange implements Reader {
     this.end.reader = undefined;
     this.outgoing.signal?.removeEventListener('abort', this.aborted);
     this.cancelBody?.();
+  }
+
+  private abort(): void {
+    this.fail(this.outgoing.signal?.reason);
   }
 }

@@ -22,12 +22,12 @@ export const withWeb =
 export function addToWeb(world: World, name: string, options: WebOptions): ReportsSetUp {
   const web = webOf(world);
   const { beforeBoot } = world.guards;
-  if (web.settings.size === 0)
-    world.guards.beforeBoot = (): void => {
-      web.checkHosts();
-      world.cleanUps.push(defineGlobals());
-      beforeBoot?.();
-    };
+  const prepare = (): void => {
+    web.checkHosts();
+    world.cleanUps.push(defineGlobals());
+    beforeBoot?.();
+  };
+  if (web.settings.size === 0) world.guards.beforeBoot = prepare;
   web.add(name, options);
   return {
     [SET_UP_PROBLEMS]() {

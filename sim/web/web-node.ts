@@ -11,7 +11,7 @@ import { s, type Micros } from '../base/time.ts';
 import type { Node } from '../world/node.ts';
 import { isNetworkError } from './exchange.ts';
 import { webFetch } from './fetch.ts';
-import { ServedConnection, Server, type FindServer } from './server.ts';
+import { ServedConnection, Server } from './server.ts';
 import { CLOSE_TIMEOUT, type Surroundings } from './socket.ts';
 import { answerModel, isHttp, requireStream, type HttpCall } from './through-models.ts';
 import { WebEnd, type EndUser } from './web-end.ts';
@@ -145,7 +145,7 @@ export class WebNode implements WebApis, EndUser {
 
   accept(end: WebEnd): void {
     this.configure(end, false);
-    end.reader = new ServedConnection(end, this.findServer);
+    end.reader = new ServedConnection(end, this.findServer.bind(this));
   }
 
   subscribed(peer: string, name: string, isOpen: boolean): void {
@@ -196,12 +196,12 @@ export class WebNode implements WebApis, EndUser {
     Object.assign(end, { keepAlive, giveUpAfter });
   }
 
-  private readonly findServer: FindServer = (url, later) => {
+  private findServer(url: string, later: (server: Server) => void): Server | undefined {
     if (this.server !== undefined) return this.server;
     this.waiting.push(later);
     valueAt(this.web.unserved, this.loop.node, () => url);
     return undefined;
-  };
+  }
 }
 
 /** Returns the node whose turn it is. `name` is the API that it uses. */

@@ -1,4 +1,5 @@
 /** The web of one world: its host names, and the settings of its nodes' connections. */
+import { Attachment } from '../base/attachment.ts';
 import type { WebOptions } from '../async/node-api.ts';
 import { valueAt } from '../base/collections.ts';
 import { ConfigError, SetUpError } from '../base/errors.ts';
@@ -91,6 +92,6 @@ export class Web {
   }
 }
 
-const webs = new WeakMap<World, Web>();
+const webs = new Attachment<World, Web>();
 
 export const webOf = (world: World): Web => valueAt(webs, world, () => new Web(world));

@@ -7,6 +7,8 @@
 import { valueAt } from '../base/collections.ts';
 import { rejectBun } from '../base/runtime.ts';
 import { standIns } from '../base/stand-ins.ts';
+import type { DroppedCallbacks } from './dropped-callbacks.ts';
+import { watchCallbacks, type AsyncHooks, type PromiseHooks } from './host-callbacks.ts';
 import { CLOCKS } from './host-clocks.ts';
 import { CONSOLE } from './host-console.ts';
 import { EXITS } from './host-exit.ts';
@@ -21,11 +23,8 @@ import type { AsyncResourceClass, SimulatedHost } from './simulated-host.ts';
 interface NodeModules {
   'node:module': { syncBuiltinESMExports(): void };
   'node:util': { inspect(value: unknown, options: object): string };
-  'node:v8': { readonly promiseHooks: { createHook(hooks: object): () => void } };
-  'node:async_hooks': {
-    readonly AsyncResource: AsyncResourceClass;
-    createHook(hooks: object): { enable(): void; disable(): void };
-  };
+  'node:v8': { readonly promiseHooks: PromiseHooks };
+  'node:async_hooks': AsyncHooks & { readonly AsyncResource: AsyncResourceClass };
 }
 
 type ModuleOf<Name> = Name extends keyof NodeModules ? NodeModules[Name] : object;
@@ -150,6 +149,10 @@ class Slot {
     return this.last !== undefined && this.last.object[this.key] === this.last.wrapper;
   }
 
+  isReplacedIn(given: Properties): boolean {
+    return this.last !== undefined && !this.replacement.isGetter && given[this.key] === this.last.wrapper;
+  }
+
   /** The wrappers of the functions in Node's modules stay, because updating their named imports is too slow for every run. */
   staysReplaced({ found }: Patch): boolean {
     return this.isInModule && originalOf(found) === this.initial;
@@ -225,12 +228,14 @@ let users = 0;
 /** Puts the wrappers in place, until the returned function and those of all earlier calls have been called. */
 function replaceFunctions(all = ALL): Undo {
   let hasChangedModule = false;
+  const hasForwarders = forwarders() !== undefined;
   for (const { owner, slots } of all) {
     // No test replaces Node's native functions, and there are many. Only another engine does, and it replaces all of them.
     if (owner.root !== undefined && slots[0]?.isReplaced !== false) continue;
     const object = objectOf(owner);
     if (object === undefined) continue;
     for (const slot of slots) {
+      if (!hasForwarders && slot.isReplacedIn(object)) continue;
       const patch = slot.replace(object);
       if (patch === undefined) continue;
       if (slot.staysReplaced(patch)) hasChangedModule = true;
@@ -269,21 +274,12 @@ export function withHostWrappers<T>(work: () => T): T {
   }
 }
 
-/** Reports the promises and the other asynchronous resources of Node to the active run. */
-function watchCallbacks(): Undo {
-  const stop = nodeModule('node:v8')?.promiseHooks.createHook({
-    init: (promise: object, parent: object | undefined) => active?.dropped.promiseCreated(promise, parent),
-    settled: (promise: object) => active?.dropped.promiseSettled(promise),
-  });
-  const hook = nodeModule('node:async_hooks')?.createHook({
-    init: (_id: number, type: string, _trigger: number, resource: object) =>
-      active?.dropped.resourceCreated(type, resource),
-  });
-  hook?.enable();
-  return () => {
-    hook?.disable();
-    stop?.();
-  };
+const activeCallbacks = (): DroppedCallbacks | undefined => active?.dropped;
+
+function watchActiveCallbacks(): Undo | undefined {
+  const promiseHooks = nodeModule('node:v8')?.promiseHooks;
+  const asyncHooks = nodeModule('node:async_hooks');
+  return promiseHooks && asyncHooks && watchCallbacks(promiseHooks, asyncHooks, activeCallbacks);
 }
 
 /** Redirects the host's functions to `host` until the returned function is called. */
@@ -293,7 +289,7 @@ export function interceptHost(host: SimulatedHost): () => void {
   const FakeDate = globals['Date'] as new () => { getTime(): number };
   if (isFake(FakeDate)) host.fakeEpochMs = outer?.fakeEpochMs ?? new FakeDate().getTime();
   const restore = replaceFunctions(host.isBesidePrograms ? BESIDE_PROGRAMS : ALL);
-  const stopWatching = outer === undefined && !host.isBesidePrograms ? watchCallbacks() : undefined;
+  const stopWatching = outer === undefined && !host.isBesidePrograms ? watchActiveCallbacks() : undefined;
   if (!host.isBesidePrograms) host.AsyncResource = nodeModule('node:async_hooks')?.AsyncResource;
   const { process } = globals;
   const exitCode = process?.exitCode;

@@ -1,4 +1,5 @@
 /** Finds the promises for which an async node waits although they are not a node's, such as one that a module has created. */
+import { Existing } from '../base/attachment.ts';
 import { sourceLine } from '../base/source-line.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
 import { nodeModule } from './host-calls.ts';
@@ -6,11 +7,6 @@ import type { SimulatedHost } from './simulated-host.ts';
 
 const TEXT =
   "a node waits for a promise that was created outside the nodes and never settles, so the code after it did not run: start that work in the node's function";
-
-/** A function that returns its argument, as a base class, lets a subclass add a private field to any object. */
-const Existing = function (object: object): object {
-  return object;
-} as unknown as new (object: object) => object;
 
 /** Marks the promises that need no attention. A WeakSet would be several times slower. */
 class Marked extends Existing {

@@ -1,4 +1,5 @@
 /** The outcomes of the calls of `orrery/assert` in one run. Their names are known only once they have run. */
+import { Attachment } from '../../base/attachment.ts';
 import { builtInTypeOf } from '../../base/built-in.ts';
 import { valueAt } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -130,7 +131,7 @@ function formatValue(value: unknown): string {
   return truncate(text, MAX_DETAILS, MAX_DETAILS);
 }
 
-const logs = new WeakMap<object, AssertionLog>();
+const logs = new Attachment<object, AssertionLog>();
 
 /** Returns the log of a run, which is identified by its world. */
 export const assertionLogOf = (run: object): AssertionLog => valueAt(logs, run, () => new AssertionLog(run as World));

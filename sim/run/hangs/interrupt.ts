@@ -114,15 +114,21 @@ const DISCARD_MS = 5;
 function discardJobs(): void {
   const { createHook, executionAsyncResource } = builtIn('node:async_hooks');
   let isDiscarding = true;
+  const block = (): void => {
+    // oxlint-disable-next-line no-unmodified-loop-condition -- The timeout ends it.
+    while (isDiscarding);
+  };
   const before = (): void => {
     const resource = executionAsyncResource();
     if ('callback' in resource && 'args' in resource) resource.callback = (): void => {};
-    // oxlint-disable-next-line no-unmodified-loop-condition -- The timeout ends it.
-    else while (isDiscarding);
+    else block();
   };
   const hook = createHook({ before }).enable();
+  // Async hooks are not told of the promises that a run has created.
+  const stopBlocking = builtIn('node:v8').promiseHooks.onBefore(block);
   while (!returnsWithin(DISCARD_MS, () => realProcess()._tickCallback())) leaveAsyncHooks();
   isDiscarding = false;
+  stopBlocking();
   hook.disable();
 }
 

@@ -94,7 +94,7 @@ export class BareQuorums {
 
   begin(live: LiveFaults, { network, nodes, messages }: World): void {
     const affect = this.addFaults(live);
-    network.onSend = (sender, receiver, kind, message, index): void => {
+    const onSend: typeof network.onSend = (sender, receiver, kind, message, index): void => {
       const from = nodes[sender] as Node;
       const to = nodes[receiver] as Node;
       if (kind === EventKind.response || from === to || !this.peers.has(from.id)) return;
@@ -103,6 +103,7 @@ export class BareQuorums {
       if (fate === undefined || network.link(from, to).backlog.length > 0) return;
       if (affect[fate]?.(from, to, index) === true) this.affected++;
     };
+    network.onSend = onSend;
   }
 
   step(step: NodeStep): void {
