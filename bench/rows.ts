@@ -2,6 +2,7 @@
 import type { Row } from './base/row.ts';
 import { asyncRows } from './workloads/async-nodes.ts';
 import { boots } from './workloads/boot.ts';
+import { classPeers } from './workloads/class-peers.ts';
 import { commands } from './workloads/commands.ts';
 import { designGrowth } from './workloads/design-growth.ts';
 import { digest } from './workloads/digest.ts';
@@ -48,6 +49,7 @@ export const ROWS: readonly Row[] = [
   searches,
   ...commands,
   ...asyncRows,
+  classPeers,
   programs,
   postgres,
   races,

@@ -1,8 +1,8 @@
 /** Runs a command line as the whole process: it may restart the process, and ends it. */
 import { runningLoader } from './boot/running-loader.ts';
 import { workloadOf } from './boot/workload.ts';
+import { IS_REUSED } from './host/caller.ts';
 import { endProcess } from './host/end-process.ts';
-import { ExitCode } from './host/exit-codes.ts';
 import { restartForCompose, restartWhenNeeded } from './host/node-flags.ts';
 import { keepThread, startDesignThread } from './host/run-thread.ts';
 import { staleBuildWarning } from './host/stale-build.ts';
@@ -16,8 +16,9 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
   // Completion scripts would treat the warning as a candidate.
   const warning = argv[0] === '--get-yargs-completions' ? undefined : staleBuildWarning();
   if (warning !== undefined) process.stderr.write(`${warning}\n`);
+  if (IS_REUSED) return endProcess(await (await import('./search-for-tests.ts')).searchForTests(argv));
   const { main } = await import('./main.ts');
   const code = await main(argv, ownTerminal(argv));
-  runningLoader()?.save(code === ExitCode.usage ? 0 : 1);
+  runningLoader()?.save(`exit ${code}`);
   return endProcess(code);
 }

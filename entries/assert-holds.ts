@@ -1,8 +1,7 @@
 /**
- * Runs `orrery search` from a test: in a child process for a file, and in the test's process for a scenario object. The
- * call is synchronous wherever that is possible.
+ * Runs `orrery search` from a test: in a child process for a file, and in the test's process for a scenario object. Later calls
+ * reuse the child process. The call is synchronous wherever that is possible.
  */
-import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
@@ -18,7 +17,9 @@ import { inBuild } from '../programs/os/base/in-build.ts';
 import { searchesOf, type AssertHoldsOptions, type Settings } from './assert-holds-options.ts';
 import { rejectBun } from '../sim/base/runtime.ts';
 import { isInOwnTurn } from '../sim/async/host-process.ts';
+import { blockingCalls } from '../sim/async/blocking-calls.ts';
 import { mustAwait } from './must-await.ts';
+import type { RelayRequest, SearchOutput } from './search-relay.ts';
 
 export type { AssertHoldsOptions };
 
@@ -113,9 +114,8 @@ function searchFile(file: string | URL, { scenario, ...settings }: Settings): Fa
   const target = `${pathOf(file)}${scenario === undefined ? '' : `#${scenario}`}`;
   const command = inBuild('cli/orrery.js');
   if (command === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
-  const args = [command, 'search', target, '--bail', '--no-color', ...flagsOf(settings)];
-  const { status, signal, error, stdout, stderr, outline } = runSearch(args);
-  if (error !== undefined) throw error;
+  const argv = ['search', target, '--bail', '--no-color', ...flagsOf(settings)];
+  const { status, signal, stdout, stderr, outline } = runSearch(command, argv);
   if (status === 0) return void warningLines(outline).forEach((line) => console.warn(line));
   // An error of the command can follow its report.
   const verdict = outline && [1, 3, 5].includes(status ?? 0) ? VERDICTS[outline.status] : undefined;
@@ -129,20 +129,20 @@ function searchFile(file: string | URL, { scenario, ...settings }: Settings): Fa
   return [headline, ...notices, findings.trimEnd(), ...report];
 }
 
+const relay = blockingCalls<RelayRequest>('entries/search-relay', 'The search', Error, {
+  maxMinutes: Infinity,
+  isShared: true,
+});
+
 /** The outline is absent if the command ended before its report. */
-function runSearch(args: readonly string[]): SpawnSyncReturns<string> & { readonly outline?: Outline } {
+function runSearch(command: string, argv: readonly string[]): SearchOutput & { readonly outline?: Outline } {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-'));
-  const file = join(folder, 'outline.json');
+  const outlineFile = join(folder, 'outline.json');
   try {
-    // The first variable ends the search if the runner kills this process (cli/host/node-flags.ts).
-    const env = {
-      ...process.env,
-      GITHUB_ACTIONS: '',
-      ORRERY_PARENT_PID: String(process.pid),
-      ORRERY_OUTLINE_FILE: file,
-    };
-    const ended = spawnSync(process.execPath, args, { encoding: 'utf8', maxBuffer: Infinity, env });
-    return existsSync(file) ? { ...ended, outline: JSON.parse(readFileSync(file, 'utf8')) as Outline } : ended;
+    const env = { ...process.env, GITHUB_ACTIONS: '' };
+    const output = relay({ command, argv, cwd: process.cwd(), env, outlineFile }) as SearchOutput;
+    if (!existsSync(outlineFile)) return output;
+    return { ...output, outline: JSON.parse(readFileSync(outlineFile, 'utf8')) as Outline };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -17,6 +17,8 @@ const MODELS = { in: 'compat/models.ts', out: 'models/index' };
 const ASSERT = 'programs/assert/index.ts';
 /** It shares no chunk, so that it adds no file to the start of other entry points. */
 const HASHING = 'programs/os/passwords/hash-thread.ts';
+/** It runs on a thread beside a test, and needs no engine. */
+const SEARCH_RELAY = 'entries/search-relay.ts';
 /** The Jest preset loads it before each test file, so it shares no chunk either. */
 const JEST_SET_UP = 'testing/jest/set-up.ts';
 const LUA = 'node_modules/lua-redis-wasm/dist/redis_lua.wasm';
@@ -48,6 +50,8 @@ const PRODUCT = [
 const BENCH = [
   'bench/main.ts',
   'bench/fleet.ts',
+  'bench/classes/peers/fake-timers.ts',
+  'bench/classes/peers/scheduler.ts',
   'bench/workloads/postgres-reset.ts',
   'bench/workloads/program-requests.ts',
   'bench/workloads/race-batches.ts',
@@ -62,7 +66,7 @@ const BENCH = [
 const PRELOAD = 'bench/workloads/report-usage.ts';
 
 /** The packages that stay external. The commands that need them load them from the user's installation. */
-const INSTALLED = ['esbuild', 'tinypool', 'fast-check', 'expect', 'bullmq', 'ioredis', 'pg'];
+const INSTALLED = ['esbuild', 'tinypool', 'fast-check', '@sinonjs/fake-timers', 'expect', 'bullmq', 'ioredis', 'pg'];
 
 /** Returns the subpaths that package.json lists by name, and one for each model topic. */
 function subpaths() {
@@ -208,6 +212,7 @@ export async function buildEngine(folder) {
     build({ ...commonJs, entryPoints: [LIBRARIES], metafile: true }),
     build({ ...shared, entryPoints: [EXECUTABLE], metafile: true }),
     build({ ...commonJs, entryPoints: [THREAD, JEST_SET_UP] }),
+    build({ ...shared, entryPoints: [SEARCH_RELAY] }),
     build({ ...shared, entryPoints: [ASSERT] }),
     build({ ...commonJs, entryPoints: [ASSERT] }),
     buildCommonJs({ ...shared, entryPoints: [...PUBLIC, MODELS], plugins: [native] }),

@@ -12,7 +12,7 @@ const MAX_RATIO = 1.1;
 const SMALL_DESIGNS = ['chat', 'feed', 'notify', 'replicas', 'shortener', 'zones'];
 
 type Command = readonly string[];
-type Cost = Omit<Usage, 'wall'>;
+type Cost = Pick<Usage, 'cpu' | 'peak'>;
 
 const input = (name: string): string => inPackage(`bench/commands/${name}`);
 const run = (design: string): Command => ['run', input(`${design}.yaml`)];
@@ -61,5 +61,6 @@ export const commands: readonly Row[] = [
   row('five-hundred-instances', run('five-hundred-instances')),
   row('search-election', search(input('election.ts'), '--schedules=1000')),
   row('search-figure-8', search(input('figure-8.ts'), '--schedules=300', '--param=fixed=true')),
+  row('search-async', search(inPackage('bench/classes/cache.ts'), '--schedules=1000', '--param=fixed=true')),
   row('search-raft', search('raft-partition', '--schedules=60')),
 ];

@@ -3,8 +3,19 @@ import { writeSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
 import { peakMemory } from '../base/memory.ts';
 
-if (isMainThread)
-  process.on('exit', () => {
-    const { user, system } = process.cpuUsage();
-    writeSync(3, JSON.stringify({ cpu: (user + system) / 1e6, peak: peakMemory() }));
-  });
+function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+}
+
+if (isMainThread) {
+  let cpuToFailure: number | undefined;
+  const { stderr } = process;
+  const { write } = stderr;
+  // Orrery and its peers announce their first failure with this word.
+  stderr.write = (...args: unknown[]): boolean => {
+    if (/^[^a-z]*found /.test(String(args[0]))) cpuToFailure ??= cpuSeconds();
+    return Reflect.apply(write, stderr, args) as boolean;
+  };
+  process.on('exit', () => writeSync(3, JSON.stringify({ cpu: cpuSeconds(), cpuToFailure, peak: peakMemory() })));
+}

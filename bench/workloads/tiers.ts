@@ -17,7 +17,7 @@ const IDLE_SECONDS = 2;
 /** A round takes as long as SimPy does, so there are fewer than in other rows. */
 const MAX_ROUNDS = 5;
 
-type Times = Omit<Usage, 'peak'>;
+type Times = Pick<Usage, 'wall' | 'cpu'>;
 
 /** Runs a process that reports its own CPU time as JSON, and adds the elapsed time. */
 function timed(run: () => string): Times {

@@ -15,8 +15,8 @@ interface StoredModule {
 }
 
 interface Stored {
-  /** The number of tasks that the thread had completed. More tasks have compiled more functions. */
-  readonly tasks: number;
+  /** The kinds of work after which it was saved. Each compiles further functions. */
+  readonly stages: readonly string[];
   readonly modules: Map<string, StoredModule>;
 }
 
@@ -45,8 +45,8 @@ export class CodeCache {
   readonly #tag = cachedDataVersionTag();
   readonly #name: string;
   readonly #compiled = new Map<string, StoredModule & { readonly script: Script }>();
-  /** The `tasks` of the entry, or undefined if it lacks a module. */
-  #savedTasks: number | undefined;
+  /** The `stages` of the entry. It has none if it lacks a module. */
+  #stages: readonly string[] = [];
 
   constructor(key: readonly string[]) {
     this.#name = hashOf(JSON.stringify([...key, process.execPath, process.version, this.#tag]));
@@ -54,8 +54,8 @@ export class CodeCache {
 
   /** Lets `load` compile modules. The entry's bytes are released afterwards. */
   open<T>(load: (compile: Compiler) => T): T {
-    const { tasks, modules } = this.#read();
-    this.#savedTasks = tasks;
+    const { stages = [], modules } = this.#read();
+    this.#stages = stages;
     try {
       return load((file) => this.#compile(file, modules.get(file)));
     } finally {
@@ -63,21 +63,21 @@ export class CodeCache {
     }
   }
 
-  /** Writes the entry if it lacked a module, or was saved after fewer tasks. */
-  save(tasks: number): void {
-    if (this.#savedTasks !== undefined && tasks <= this.#savedTasks) return;
+  /** Writes the entry if it lacked a module, or has not been saved after this stage. */
+  save(stage: string): void {
+    if (this.#stages.includes(stage)) return;
     if (cachedDataVersionTag() !== this.#tag || !isWritable()) return;
     // Another command line may need modules that this one had loaded earlier.
     const modules = new Map([...this.#read().modules].filter(([file, { stamp }]) => stamp === stampOf(file)));
     for (const [file, { script, ...module }] of this.#compiled)
       modules.set(file, { ...module, bytecode: script.createCachedData() });
-    CACHE.write(this.#name, serialize({ tasks, modules } satisfies Stored));
-    this.#savedTasks = tasks;
+    this.#stages = [...this.#stages, stage];
+    CACHE.write(this.#name, serialize({ stages: this.#stages, modules } satisfies Stored));
   }
 
   #read(): Stored {
     const bytes = CACHE.read(this.#name);
-    return (bytes && ifReadable(() => deserialize(bytes) as Stored)) ?? { tasks: 0, modules: new Map() };
+    return (bytes && ifReadable(() => deserialize(bytes) as Stored)) ?? { stages: [], modules: new Map() };
   }
 
   #compile(file: string, stored: StoredModule | undefined): Script {
@@ -85,7 +85,7 @@ export class CodeCache {
     const current = stored?.stamp === stamp ? stored : undefined;
     const source = current?.source ?? scriptOf(readFileSync(file, 'utf8'));
     const script = new Script(source, { filename: pathToFileURL(file).href, cachedData: current?.bytecode });
-    if (script.cachedDataRejected !== false) this.#savedTasks = undefined;
+    if (script.cachedDataRejected !== false) this.#stages = [];
     this.#compiled.set(file, { stamp, source, script });
     return script;
   }

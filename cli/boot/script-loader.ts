@@ -39,9 +39,9 @@ export class ScriptLoader {
     return cache.open((compile) => this.#evaluate(file, compile));
   }
 
-  /** Saves the bytecode that this thread has compiled, after it has completed this many tasks. */
-  save(tasks: number): void {
-    for (const cache of this.#caches) cache.save(tasks);
+  /** Saves the bytecode that this thread has compiled, unless a thread has done so after the same kind of work. */
+  save(stage: string): void {
+    for (const cache of this.#caches) cache.save(stage);
   }
 
   #evaluate(file: string, compile: Compiler): Exports {

@@ -71,7 +71,7 @@ async function restart(): Promise<never> {
     process.stderr.write(`orrery: restarting with the Node flags that programs need; ${advice}\n`);
     inspector()?.close();
   }
-  runningLoader()?.save(0);
+  runningLoader()?.save('restart');
   const child = spawn(process.execPath, [...process.execArgv, ...inspect, ...NODE_FLAGS, ...process.argv.slice(1)], {
     stdio: 'inherit',
     env: { ...process.env, [NOTICES]: notices.join('\n'), [PARENT]: String(process.pid) },

@@ -94,8 +94,13 @@ export const postNote = (note: unknown): void => parentPort?.postMessage({ note 
 const SAVING_TASKS = [1, 4, 16];
 let completed = 0;
 
-function saveCode(): void {
-  if (SAVING_TASKS.includes(++completed)) pulse.paused(() => runningLoader()?.save(completed));
+/** Async nodes use many functions that no other run compiles. */
+export function saveCode(stage: string): void {
+  pulse.paused(() => runningLoader()?.save(world?.guards.hasAsyncNodes ? `${stage}, async` : stage));
+}
+
+function countTask(): void {
+  if (SAVING_TASKS.includes(++completed)) saveCode(`task ${completed}`);
 }
 
 /** Answers each task with the result of `work`. The buffers that it adds to `transfer` are moved instead of copied. */
@@ -108,7 +113,7 @@ export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: TransferLis
     world = undefined;
     const transfer: TransferListItem[] = [];
     work(task, pulse, transfer)
-      .finally(saveCode)
+      .finally(countTask)
       .then((result) => parentPort?.postMessage({ result }, transfer))
       .catch((error: unknown) => parentPort?.postMessage({ error: (error as Error | null)?.stack ?? String(error) }));
   });

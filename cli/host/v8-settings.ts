@@ -2,6 +2,7 @@
 import * as nodeModule from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import type { Workload } from '../boot/workload.ts';
+import { hasNodeFlags } from './run-thread.ts';
 import { disableHelperThreads } from './worker-threads.ts';
 
 const [MAJOR = ''] = process.versions.v8.split('.');
@@ -32,7 +33,7 @@ export function optimiseLater(): void {
 }
 
 /**
- * Reduces inlining, for a command that runs many different scenarios. Each new scenario makes V8 optimise the
+ * Reduces inlining, for a command that runs many different scenarios or faults. Each new one makes V8 optimise the
  * simulator's functions again, which takes longer the more it inlines. All V8 versions listed above support both flags.
  */
 export function optimiseLightly(): void {
@@ -63,6 +64,8 @@ export function tuneFor(command: string, workload: Workload): void {
   optimiseLater();
   if (workload === 'design') optimiseForDesign();
   else disableHelperThreads();
+  // It saves about a tenth of a search. Programs spend their time in their own code.
+  if (command === 'search' && !hasNodeFlags()) optimiseLightly();
   // By default the old generation grows to four times its live size, so a long run would take much more memory than a
   // short one that retains as much.
   if (command === 'run') setFlagsFromString('--heap-growing-percent=100');

@@ -40,6 +40,10 @@ export class WatchedThread {
     return this.#death !== undefined;
   }
 
+  get isIdle(): boolean {
+    return !this.isDead && !busy.has(this.#pulse);
+  }
+
   /**
    * `base` is the folder that locations in messages are relative to.
    * @throws LostWorker if a run exceeds its timeout or kills the thread, and an Error for other failures.

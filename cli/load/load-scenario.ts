@@ -293,9 +293,17 @@ async function bundleOf(
   }
 }
 
+/** Node keeps the modules that a bundle loads by a computed name, and with them their variables. */
+const LOADS_PAST_BUNDLE = /\bimport\(|\.requireIn\(/;
+let hasLoadedPastBundle = false;
+
+/** Returns whether a file that this thread loads again may get modules that it has used before. */
+export const mayShareModules = (): boolean => hasLoadedPastBundle;
+
 /** With `dropped`, the code is a scenario, and its top level sees the simulated host. */
 async function importCode(code: string, path: string, data: DataFiles, dropped?: ActorWarning[]): Promise<unknown> {
   if (hasPrograms(code)) await ensureNodeFlags();
+  hasLoadedPastBundle ||= LOADS_PAST_BUNDLE.test(code);
   const folder = mkdtempSync(join(tmpdir(), 'orrery-'));
   try {
     const load = async (served: string): Promise<unknown> => {

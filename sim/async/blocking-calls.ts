@@ -51,6 +51,14 @@ function start(entry: string, execArgv: readonly string[]): Started {
   }
 }
 
+interface ThreadOptions {
+  readonly nodeFlags?: readonly string[];
+  /** The time after which a call fails, in minutes. */
+  readonly maxMinutes?: number;
+  /** Whether all copies of this module use one thread. Jest loads a copy for each test file. */
+  readonly isShared?: boolean;
+}
+
 /**
  * Returns a function that calls a thread, which starts on first use. `entry` is an entry point of the build that calls
  * `serveCalls`. The caller must have the host's own globals.
@@ -59,19 +67,21 @@ export function blockingCalls<Request>(
   entry: string,
   title: string,
   Failure: new (message: string) => Error,
-  nodeFlags: readonly string[] = [],
+  { nodeFlags = [], maxMinutes = MAX_CALL_MINUTES, isShared = false }: ThreadOptions = {},
 ): (request: Request) => unknown {
-  let thread: Started | undefined;
+  const own = {};
   return (request) => {
-    const { port, flag, worker } = (thread ??= start(entry, nodeFlags));
+    const threads = (isShared ? realProcess() : own) as Record<symbol, Started | undefined>;
+    const key = Symbol.for(`${entry} of ${import.meta.url}`);
+    const { port, flag, worker } = (threads[key] ??= start(entry, nodeFlags));
     Atomics.store(flag, 0, 0);
     port.postMessage(request);
     // The notification of the previous response can arrive late, so one wake-up proves nothing.
     while (Atomics.load(flag, 0) === 0) {
-      if (Atomics.wait(flag, 0, 0, MAX_CALL_MINUTES * 60_000) !== 'timed-out') continue;
+      if (Atomics.wait(flag, 0, 0, maxMinutes * 60_000) !== 'timed-out') continue;
       void worker.terminate();
-      thread = undefined;
-      throw new Failure(`${title} has not responded for ${MAX_CALL_MINUTES} minutes of real time`);
+      threads[key] = undefined;
+      throw new Failure(`${title} has not responded for ${maxMinutes} minutes of real time`);
     }
     const response = builtIn('node:worker_threads').receiveMessageOnPort(port)?.message as BlockingResponse;
     if ('error' in response) throw new Failure(response.error);

@@ -5,12 +5,12 @@
 import type { Global, Globals } from '../world/event-loop.ts';
 import { DATA, override, restore, type Key } from './overlay.ts';
 
-type Descriptors = Record<Key, PropertyDescriptor | undefined>;
+type Named<T> = readonly [name: string, value: T];
 
 /** The classes that libraries extend or replace parts of. */
 const CLASSES = [Object, Array, String, Number, BigInt, Function, Date, Error, Map, Set, Promise, Symbol];
 
-const ownersByName = (): (readonly [string, object])[] => [
+const ownersByName = (): Named<object>[] => [
   ...Object.entries({ globalThis, Math, JSON, Reflect }),
   ...CLASSES.flatMap((type) => [
     [type.name, type] as const,
@@ -36,22 +36,31 @@ function isUnchanged(global: Global, now: PropertyDescriptor | undefined): boole
 /** V8 reads these without calling a getter. */
 const isIgnored = (name: string): boolean => name === 'Error.stackTraceLimit' || name === 'Error.prepareStackTrace';
 
-/** Returns a function that adds the properties that have changed since this call to `changed`. */
-export function watchGlobals(changed: Globals): () => void {
-  const all = ownersByName().map(([path, owner]) => ({ path, owner, first: Object.getOwnPropertyDescriptors(owner) }));
+const descriptorsOf = (owner: object): Map<Key, PropertyDescriptor | undefined> =>
+  new Map(Reflect.ownKeys(owner).map((key) => [key, Object.getOwnPropertyDescriptor(owner, key)]));
+
+/** Returns a function that lists the properties of these objects that have changed since this call, by name. */
+export function watchProperties(owners: readonly Named<object>[]): () => Named<Global>[] {
+  const all = owners.map(([path, owner]) => ({ path, owner, first: descriptorsOf(owner) }));
   return () => {
-    for (const { path, owner, first } of all) {
-      const last: Descriptors = Object.getOwnPropertyDescriptors(owner);
-      const own = (descriptors: Descriptors, key: Key): PropertyDescriptor | undefined =>
-        Object.hasOwn(descriptors, key) ? descriptors[key] : undefined;
-      for (const key of new Set([...Reflect.ownKeys(first), ...Reflect.ownKeys(last)])) {
-        const global = { owner, key, before: own(first, key) };
-        const now = own(last, key);
-        if (now?.configurable === false || isUnchanged(global, now)) continue;
-        const name = `${path}.${String(key)}`;
-        if (!isIgnored(name)) changed.set(name, global);
+    const changed: Named<Global>[] = [];
+    for (const { path, owner, first } of all)
+      for (const key of [...first.keys(), ...Reflect.ownKeys(owner).filter((one) => !first.has(one))]) {
+        const global = { owner, key, before: first.get(key) };
+        if (!isUnchanged(global, Object.getOwnPropertyDescriptor(owner, key)))
+          changed.push([`${path}.${String(key)}`, global]);
       }
-    }
+    return changed;
+  };
+}
+
+/** Returns a function that adds the properties that have changed since this call to `changed`, if they can be replaced. */
+export function watchGlobals(changed: Globals): () => void {
+  const changes = watchProperties(ownersByName());
+  return () => {
+    for (const [name, global] of changes())
+      if (!isIgnored(name) && Object.getOwnPropertyDescriptor(global.owner, global.key)?.configurable !== false)
+        changed.set(name, global);
   };
 }
 

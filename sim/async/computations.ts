@@ -37,10 +37,9 @@ export interface CryptoResponse {
 }
 
 /** The thread has the repeatable `crypto` of programs, which needs access to Node's internal modules. */
-const callThread = blockingCalls<CryptoRequest>('programs/node/crypto/thread', 'The thread for crypto', Error, [
-  '--expose-internals',
-  '--no-warnings',
-]);
+const callThread = blockingCalls<CryptoRequest>('programs/node/crypto/thread', 'The thread for crypto', Error, {
+  nodeFlags: ['--expose-internals', '--no-warnings'],
+});
 
 function errorOf({ name, message, code, isDomException }: CryptoFailure): Error {
   if (isDomException) return new DOMException(message, name);

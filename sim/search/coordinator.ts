@@ -31,6 +31,12 @@ export interface CoordinatorOptions extends Pick<FindingsOptions, 'nodes' | 'min
 export const secondaryChecksOf = ({ scenario, params, nemesis }: SearchSpace): readonly string[] =>
   secondaryChecks(scenario, params, nemesis.requirements().checks);
 
+/** Returns whether a schedule violates a check that is not secondary. With `bail`, no later schedule counts. */
+export const isPrimaryFailure = (
+  { violated }: Pick<FailedSchedule, 'violated'>,
+  secondary: readonly string[] = [],
+): boolean => violated.some((check) => !secondary.includes(check));
+
 /** A schedule that counts for the result. `failed` is set if it has a failure that is not accepted. */
 export interface ProcessedSchedule {
   readonly outcome: TriagedOutcome;
@@ -151,7 +157,7 @@ export class Coordinator {
   /** `done` is the number of schedules up to and including this one. */
   private addFailure(failed: FailedSchedule, done: number): void {
     this.failures.push(failed);
-    if (failed.violated.every((check) => this.options.secondary?.includes(check))) return;
+    if (!isPrimaryFailure(failed, this.options.secondary)) return;
     this.earlyStop.add(failed, done);
     if (this.options.bail) this.complete();
   }

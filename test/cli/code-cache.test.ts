@@ -108,7 +108,7 @@ describe('the code cache @slow', () => {
   test('is not used for a module that has changed, even with the same size and modification time', () => {
     const build = join(root, 'build');
     mkdirSync(build);
-    const save = `globalThis[Symbol.for('orrery.loader')].save(1);`;
+    const save = `globalThis[Symbol.for('orrery.loader')].save('end');`;
     writeFileSync(join(build, 'main.js'), `import { word } from './word.js'; console.log(word()); ${save}`);
     for (const word of ['old', 'new']) {
       writeFileSync(join(build, 'word.js'), `const word = () => '${word}'; export { word };`);

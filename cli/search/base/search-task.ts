@@ -96,8 +96,15 @@ export type SearchTask =
   | { readonly kind: 'baseline'; readonly time: number }
   /** Only builds the scenario's world. */
   | { readonly kind: 'build' }
+  /** Forgets the scenario, so that the next task can belong to another search. */
+  | { readonly kind: 'reset' }
   | ({ readonly kind: 'report' } & ReportRequest)
   | ({ readonly kind: 'orders' } & OrderRequest);
+
+export interface Reset {
+  /** False if the scenario has changed the thread. */
+  readonly isReusable: boolean;
+}
 
 /** A request to write the report of a finding. */
 export interface ReportRequest {
@@ -112,7 +119,11 @@ export interface Batch {
   readonly again?: boolean;
   /** The bad timing whose tolerance is measured. All other timing is then mild. */
   readonly stress?: Stress | undefined;
+  /** Set if the search ends at its first failure, so that the rest of the batch need not run. */
+  readonly bail?: { readonly secondary: readonly string[] } | undefined;
 }
+
+export type BatchOptions = Pick<Batch, 'stress' | 'bail'>;
 
 /** `failure` is absent if it has not occurred again. */
 export interface Bisected {

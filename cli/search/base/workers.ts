@@ -4,7 +4,14 @@
  */
 import type { ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
 import type { Repeated } from './double-run.ts';
-import type { Experimented, InvestigationListener, Investigation, Schedules, SearchSetting } from './search-task.ts';
+import type {
+  Batch,
+  Experimented,
+  InvestigationListener,
+  Investigation,
+  Schedules,
+  SearchSetting,
+} from './search-task.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import type { TimeoutSource } from '../../host/watchdog.ts';
 import type { SearchPlan } from '../../../harness/search/search-plan.ts';
@@ -21,10 +28,16 @@ export interface Workers {
   readonly size: number;
   readonly portion: BatchSize;
   /**
-   * Runs these schedules. It runs fewer once the search is stopping, unless `again` is set.
+   * Runs these schedules. It runs fewer once the search is stopping, unless `again` is set, and may end at a failure
+   * with `bail`.
    * @throws LostWorker if the worker dies, or starts no run within `timeout`.
    */
-  schedules(indices: readonly number[], again: boolean, timeout: TimeoutSource): Promise<Schedules>;
+  schedules(
+    indices: readonly number[],
+    again: boolean,
+    timeout: TimeoutSource,
+    options?: Pick<Batch, 'bail'>,
+  ): Promise<Schedules>;
   /**
    * Reproduces and shrinks a failure.
    * @throws LostWorker if the worker dies or hangs.

@@ -1,6 +1,7 @@
 /** A pool of local threads that implements `Workers`. */
 import type { ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
+import { IS_REUSED } from '../../host/caller.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { startProgramsThread, startThread } from '../../host/run-thread.ts';
 import { WatchedThread } from '../../host/watched-thread.ts';
@@ -10,6 +11,7 @@ import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
 import type { BisectionRequest } from '../../../sim/search/results/timing-failure.ts';
 import type { Stress } from '../../../sim/search/strategies/stressed-timing.ts';
 import type {
+  BatchOptions,
   Bisected,
   WallReaders,
   Experimented,
@@ -20,6 +22,7 @@ import type {
   OrderRequest,
   Recording,
   ReportRequest,
+  Reset,
   WorkerError,
   Schedules,
   SearchSetting,
@@ -31,6 +34,14 @@ import { LostWorker, type TimeoutSource } from '../../host/watchdog.ts';
 import type { Workers } from '../base/workers.ts';
 
 type Waiter = (thread: WatchedThread | undefined) => void;
+
+/** The threads of earlier searches, which have optimised the simulator's code. Only a process for tests keeps any. */
+const spares = new Set<WatchedThread>();
+
+function takeSpare(): WatchedThread | undefined {
+  const spare = [...spares].find(({ isIdle }) => isIdle);
+  return spare && spares.delete(spare) ? spare : undefined;
+}
 
 export class SearchPool implements Workers {
   readonly size: number;
@@ -73,9 +84,9 @@ export class SearchPool implements Workers {
     indices: readonly number[],
     again = false,
     timeout: TimeoutSource = () => Infinity,
-    stress?: Stress,
+    options: BatchOptions = {},
   ): Promise<Schedules> {
-    return this.ask({ kind: 'schedules', indices, again, stress }, timeout);
+    return this.ask({ kind: 'schedules', indices, again, ...options }, timeout);
   }
 
   bisect(request: BisectionRequest & { readonly stress: Stress }, timeout: TimeoutSource): Promise<Bisected> {
@@ -136,13 +147,22 @@ export class SearchPool implements Workers {
 
   async end(): Promise<void> {
     this.hasEnded = true;
-    await Promise.all([...this.threads].map((thread) => thread.end()));
+    await Promise.all([...this.threads].map((thread) => this.retire(thread)));
   }
 
-  private start(): WatchedThread {
+  private async retire(thread: WatchedThread): Promise<void> {
+    if (spares.has(thread)) return;
+    const resetting =
+      IS_REUSED && thread.isIdle && thread.run<Reset>([this.setting, { kind: 'reset' }], () => Infinity);
+    const reset = resetting && (await resetting.catch(() => undefined));
+    if (reset && reset.isReusable) spares.add(thread);
+    else await thread.end();
+  }
+
+  private start(isFresh = false): WatchedThread {
     if (this.hasEnded) throw new Error('the pool has ended');
     const start = runsPrograms(this.setting.source ?? {}) ? startProgramsThread : startThread;
-    const thread = new WatchedThread(start('search/worker/search-worker'));
+    const thread = (isFresh ? undefined : takeSpare()) ?? new WatchedThread(start('search/worker/search-worker'));
     this.threads.add(thread);
     return thread;
   }
@@ -160,7 +180,7 @@ export class SearchPool implements Workers {
         : await new Promise<WatchedThread | undefined>((take) => void queue.push(take));
     let thread: WatchedThread | undefined;
     try {
-      thread = isFresh ? this.start() : (kept ??= this.start());
+      thread = isFresh ? this.start(true) : (kept ??= this.start());
       thread.onNote = note;
       if (task.kind === 'investigate') this.investigators.set(runNameOf(task), thread);
       if (task.kind === 'experiment') this.investigators.set(task.request.name, thread);

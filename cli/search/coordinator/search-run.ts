@@ -1,6 +1,6 @@
 /** Drives the coordinator of a search (sim/search/coordinator.ts) with several workers, and handles time limits and lost workers. */
 import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../../sim/index.ts';
-import { Coordinator, secondaryChecksOf } from '../../../sim/search/coordinator.ts';
+import { Coordinator, isPrimaryFailure, secondaryChecksOf } from '../../../sim/search/coordinator.ts';
 import { wantedKey } from '../../../sim/search/results/findings.ts';
 import { withExperiments } from '../../../sim/search/results/experiment-summary.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
@@ -62,6 +62,7 @@ export class SearchRun implements Interruptible {
   readonly mixed: Spaces;
   /** The SLOs whose misses are not each shrunk. */
   private readonly objectives: readonly string[];
+  private readonly secondary: readonly string[];
   readonly subject: SearchSubject;
   /** They stay available after `run`, until `end` is called. */
   readonly workers: Workers;
@@ -95,11 +96,12 @@ export class SearchRun implements Interruptible {
     const repros = plan.from?.map(({ repro }) => repro);
     this.mixed = spacesOf(scenario, { seed, params, profiles, strategy }, repros);
     this.objectives = plan.bail ? [] : this.mixed.spaceAt(0).objectives;
+    this.secondary = secondaryChecksOf(this.mixed.spaceAt(0));
     this.coordinator = new Coordinator({
       ...plan,
       nodes: topologyOf(scenario, params).nodes,
       objectives: this.objectives,
-      secondary: secondaryChecksOf(this.mixed.spaceAt(0)),
+      secondary: this.secondary,
       minimised: plan.minimiseRuns > 0,
       count: shareOf(shard, plan.schedules),
       from: shard.number - 1,
@@ -271,7 +273,8 @@ export class SearchRun implements Interruptible {
       return [];
     });
     // Only the workers know how many schedules a systematic search has.
-    if (outcomes.length < size && !coordinator.isStopped && plan.strategy === 'systematic')
+    const hasBailed = plan.bail && outcomes.some((outcome) => isPrimaryFailure(outcome, this.secondary));
+    if (outcomes.length < size && !hasBailed && !coordinator.isStopped && plan.strategy === 'systematic')
       this.isExhausted = coordinator.isStopped = true;
     for (const { outcome, failed } of coordinator.addBatch(outcomes)) {
       this.digests.push(plan.needsDigests === true ? outcome.digest : NO_DIGEST);
@@ -288,15 +291,10 @@ export class SearchRun implements Interruptible {
   private async outcomesOf(indices: readonly number[], again = false): Promise<readonly SearchOutcome[]> {
     if (indices.length === 0) return [];
     const hasFullTimeout = this.needsFullTimeout;
+    const timeout = (): number => (this.isAborted ? Math.min(GRACE_MS, this.timeout) : this.timeout);
+    const bail = this.plan.bail ? { secondary: this.secondary } : undefined;
     try {
-      const {
-        outcomes,
-        took,
-        uses,
-        warnings = [],
-      } = await this.workers.schedules(indices, again, () =>
-        this.isAborted ? Math.min(GRACE_MS, this.timeout) : this.timeout,
-      );
+      const { outcomes, took, uses, warnings = [] } = await this.workers.schedules(indices, again, timeout, { bail });
       if (Object.keys(uses ?? {}).some((name) => !Object.hasOwn(this.uses, name)) || this.probes.size === 0)
         for (const { index, events } of outcomes) this.probes.set(index, events);
       Object.assign(this.uses, uses);

@@ -62,7 +62,7 @@ export class ToleranceRun implements Interruptible {
       while (next < end && !this.interrupted) {
         const position = next++;
         try {
-          const ran = await this.pool.schedules([step.from + position], false, this.timeout, step.stress);
+          const ran = await this.pool.schedules([step.from + position], false, this.timeout, { stress: step.stress });
           const outcome = (all[position] = ran.outcomes[0] as TriagedOutcome);
           this.warnings.push(...(ran.warnings ?? []));
           this.done.schedules++;

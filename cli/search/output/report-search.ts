@@ -22,7 +22,7 @@ import {
 import { publish, searchReportPath, unpublished, type WarmWorkers } from './publish.ts';
 import type { SearchFile } from '../../../harness/search/search-file.ts';
 import type { ResultFiles } from '../../../harness/search/result-files.ts';
-import { CALLER, OUTLINE_FILE } from '../../host/caller.ts';
+import { CALLER, outlineFile } from '../../host/caller.ts';
 
 export interface Outputs {
   readonly files: ResultFiles;
@@ -63,7 +63,8 @@ export async function deliverSearch(
   const notices = printed.toSorted((a, b) => (a.message < b.message ? -1 : 1));
   const print = (published: SearchEntry): void => {
     const whole = { ...published, notices, policy };
-    if (OUTLINE_FILE !== undefined) writeAtomically(OUTLINE_FILE, JSON.stringify(searchOutline(whole)));
+    const outline = outlineFile();
+    if (outline !== undefined) writeAtomically(outline, JSON.stringify(searchOutline(whole)));
     printFormats(searchFormats({ ...whole, ...CALLER, isMerged }, verbose), reporters, terminal);
   };
   let entry: SearchEntry;

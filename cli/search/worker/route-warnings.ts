@@ -10,6 +10,8 @@ const keyOf = ({ code, subject, isProvoked }: RouteWarning): string => `${code} 
 /** The lowest schedule in which each warning has been located. A search reports the lowest of all workers. */
 const located = new Map<string, number>();
 
+export const forgetLocatedWarnings = (): void => located.clear();
+
 export function withLocatedWarnings(outcome: SearchOutcome, { scenario, params }: SearchSpace): SearchOutcome {
   const { index, seed, schedule, coverage } = outcome;
   const { routeWarnings: all = [] } = coverage;

@@ -18,6 +18,7 @@ import { reachingTheHost } from '../../../programs/node/realm/host-resources.ts'
 import { countingRuns } from '../../../sim/run/counting-runs.ts';
 import { withSharedBaseline } from '../../../sim/run/shared-baseline.ts';
 import { withWorld } from '../../../sim/run/with-world.ts';
+import { isPrimaryFailure } from '../../../sim/search/coordinator.ts';
 import { preferringNew } from '../../../sim/search/known/prefer-new.ts';
 import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import { spacesOf, type Spaces } from '../../../sim/search/repros/neighbourhood.ts';
@@ -34,7 +35,8 @@ import { Exit } from '../../host/exit-codes.ts';
 import { listingState } from '../../../sim/run/digest-of.ts';
 import { withHostWrappers } from '../../../sim/world/host-calls.ts';
 import { rejectUnhandled, withHostGuard } from '../../host/host-guard.ts';
-import { postNote, serve, watched } from '../../host/run-activity.ts';
+import { postNote, saveCode, serve, watched } from '../../host/run-activity.ts';
+import { SharedObjects } from '../../load/shared-objects.ts';
 import { loadWorkerScenario } from '../../load/worker-scenario.ts';
 import { recordAgain } from '../../../harness/pages/recordings.ts';
 import { undecidedIfStale } from '../../run/stale-repro.ts';
@@ -51,6 +53,7 @@ import {
   type Experimented,
   type OrderResult,
   type Recording,
+  type Reset,
   type WorkerError,
   type Schedules,
   type SearchSetting,
@@ -58,9 +61,9 @@ import {
 } from '../base/search-task.ts';
 import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
 import type { Heartbeat } from '../../host/watchdog.ts';
-import { withLocatedWarnings } from './route-warnings.ts';
+import { forgetLocatedWarnings, withLocatedWarnings } from './route-warnings.ts';
 import { sequencesFor } from '../../../sim/search/strategies/choose-sequences.ts';
-import { CALLER } from '../../host/caller.ts';
+import { CALLER, IS_REUSED } from '../../host/caller.ts';
 import { DivergenceWatch } from '../../../harness/search/divergence-watch.ts';
 
 /** The settings and the heartbeat of the current task. */
@@ -95,10 +98,11 @@ function countRun(events: number): void {
 }
 
 // User errors are returned, and only internal errors are thrown.
-serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | FindingEntry | WorkerError> => {
+serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Response> => {
   setting = given;
   pulse = heartbeat;
   stopFlag = new Int32Array(given.stop);
+  if (task.kind === 'reset') return reset();
   try {
     const loaded = await (scenario ??= loadWorkerScenario(setting).then(observed));
     isInvestigating = task.kind === 'investigate';
@@ -106,7 +110,9 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
     if (task.kind === 'report') {
       const { withPage } = await import('../../../harness/search/finding-report.ts');
       const where = { ...task.where, one: { ...task.source, scenario: loaded } };
-      return await inOwnTurn(() => withHostGuard(() => withPage(task.finding, where)));
+      const entry = await inOwnTurn(() => withHostGuard(() => withPage(task.finding, where)));
+      saveCode('report');
+      return entry;
     }
     if (task.kind === 'experiment') {
       const { runExperiment } = await import('./experiment-worker.ts');
@@ -130,8 +136,17 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
 });
 
 type Answer = Schedules | Investigation | Recording | OrderResult | Baseline | Experimented | Bisected | WallReaders;
+type Response = Answer | FindingEntry | Reset | WorkerError;
 
-function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' | 'experiment' }>): Answer {
+const shared = IS_REUSED ? new SharedObjects() : undefined;
+
+function reset(): Reset {
+  scenario = search = watch = undefined;
+  forgetLocatedWarnings();
+  return { isReusable: shared?.reset() === true };
+}
+
+function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' | 'experiment' | 'reset' }>): Answer {
   pulse.beat();
   observer = new RunObserver();
   switch (task.kind) {
@@ -209,13 +224,17 @@ let watch: DivergenceWatch | undefined;
 const divergenceWatch = (): DivergenceWatch =>
   (watch ??= new DivergenceWatch((one) => observer.warn(one), { ...CALLER, hasPrograms: hasPrograms() }));
 
-function runSchedules(loaded: Scenario, { indices, again = false, stress }: Batch): Schedules {
+function runSchedules(loaded: Scenario, { indices, again = false, stress, bail }: Batch): Schedules {
   const began = performance.now();
+  let hasFailed = false;
   const outcomes = indices.flatMap((index) => {
-    if (!again && schedulesStopped()) return [];
+    if (hasFailed || (!again && schedulesStopped())) return [];
     pulse.beginSchedule();
     const space = searchOf(loaded, stress).spaceAt(index);
-    return index < space.size ? outcomeAt(space, index) : [];
+    if (index >= space.size) return [];
+    const outcome = outcomeAt(space, index);
+    hasFailed = bail !== undefined && isPrimaryFailure(outcome, bail.secondary);
+    return outcome;
   });
   return { outcomes, took: performance.now() - began };
 }
