@@ -50,7 +50,7 @@ const PRODUCT = [
 const BENCH = [
   'bench/main.ts',
   'bench/fleet.ts',
-  'bench/classes/peers/fake-timers.ts',
+  'bench/classes/peers/hand-made.ts',
   'bench/classes/peers/scheduler.ts',
   'bench/workloads/postgres-reset.ts',
   'bench/workloads/program-requests.ts',

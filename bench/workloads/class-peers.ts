@@ -32,7 +32,7 @@ const peer =
       isFixed ? 'fixed' : 'broken',
     ]);
 
-const HARNESS = { Orrery: orrery, 'fake timers': peer('fake-timers') };
+const HARNESS = { Orrery: orrery, 'fake timers': peer('hand-made') };
 const TOOLS = { election: HARNESS, cache: { ...HARNESS, 'fast-check': peer('scheduler') } };
 
 /** @throws Error if a tool has missed the bug, or has reported one in the fixed class. */

@@ -15,6 +15,7 @@ export interface AsyncHooks {
  * an `AsyncLocalStorage`, that continues, and a later one turns it on.
  */
 function enableWithoutPromises(hook: { enable(): void }, promiseHooks: PromiseHooks): void {
+  // oxlint-disable-next-line no-restricted-globals -- Nothing waits for it. A tracked promise has its context in symbols.
   if (Object.getOwnPropertySymbols(Promise.resolve()).length > 0) return hook.enable();
   const { createHook } = promiseHooks;
   promiseHooks.createHook = () => () => {};

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { assertHolds } from '../../entries/programs.ts';
+import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const folder = temporaryFolder('assert-holds-process');
@@ -106,9 +107,7 @@ describe('successive searches of files @slow', () => {
     const cache = 'bench/classes/cache.ts';
     const fileIn = (out) => readFileSync(join(folder, out, 'cache-4.search.json'), 'utf8');
     const flags = ['--seed=4', '--jobs=1', '--bail', `--out=${join(folder, 'cold')}`];
-    expect(() =>
-      execFileSync(process.execPath, ['dist/cli/orrery.js', 'search', cache, ...flags], { stdio: 'pipe' }),
-    ).toThrow();
+    expect(runOrrery(['search', cache, ...flags]).status).toBe(1);
     const search = (params) => assertHolds(cache, { seed: '4', jobs: 1, out: join(folder, 'warm'), ...params });
     search({ schedules: 20, params: { fixed: true } });
     expect(search).toThrow(/does not hold/);

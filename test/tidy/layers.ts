@@ -207,6 +207,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   entries: [
     'sim/world/host-forwarders.ts',
+    'sim/async/blocking-calls.ts',
     'sim/async/host-process.ts',
     'sim/search/strategies/strategy.ts',
     'sim/index.ts',
@@ -278,7 +279,8 @@ export const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
  * Where each dependency may be imported. A new one needs a line here and a reason in docs/internals/architecture.md.
  */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  seedrandom: ['sim/random/'],
+  seedrandom: ['sim/random/', 'bench/classes/peers/'],
+  '@sinonjs': ['bench/classes/peers/'],
   immer: ['sim/world/', 'sim/run/scenario.ts', 'sim/run/run.ts'],
   '@stdlib': ['sim/base/'],
   yaml: [
@@ -313,7 +315,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   picomatch: ['cli/project/', 'compose/'],
   ignore: ['cli/project/'],
   expect: ['testing/'],
-  'fast-check': ['testing/'],
+  'fast-check': ['testing/', 'bench/classes/peers/'],
 };
 
 /** The folders that may import Node's built-in modules. */
@@ -348,12 +350,14 @@ export const ENTRIES: readonly string[] = [
   'programs/os/passwords/hash-thread.ts',
   'programs/node/crypto/thread.ts',
   'testing/jest/set-up.ts',
+  'entries/search-relay.ts',
   'cli/search/worker/search-worker.ts',
   'bench/main.ts',
   'bench/commands/election.ts',
   'bench/commands/figure-8.ts',
   ...['actors', 'file', 'inline', 'program'].map((form) => `bench/election/${form}.ts`),
   ...['file', 'node', 'program'].map((form) => `bench/web/${form}.ts`),
+  ...['cache', 'election', 'peers/hand-made', 'peers/scheduler'].map((file) => `bench/classes/${file}.ts`),
   'bench/fleet.ts',
   'bench/workloads/postgres-reset.ts',
   'bench/workloads/program-requests.ts',

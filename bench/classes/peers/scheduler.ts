@@ -1,4 +1,4 @@
-/** Searches the cache with fast-check's scheduler, which reorders promises and has no faults. Its arguments are those of fake-timers.ts. */
+/** Searches the cache with fast-check's scheduler, which reorders promises and has no faults. Its arguments are those of hand-made.ts. */
 import { asyncProperty, check, scheduler, type Scheduler } from 'fast-check';
 import { Refill, type Store } from '../refill.ts';
 import { watchStaleReads } from './stale-reads.ts';

@@ -199,23 +199,20 @@ function analyse(
   const report = (best: Minimised): void => progress?.(findingOf(best));
   runs.counter.purpose = isTriggerOnly ? 'trigger' : 'shrink';
   runs.limit = most.secondSearch;
-  const reportUnshrunk = (trial: Trial): void =>
+  const keep = (trial: Trial): void => {
+    drawn = trial;
     report({ trial, ...runs.of(trial), runs: runs.count, steps: {}, ended: 'stopped' });
+  };
   const isShown = (): boolean => budget > 0 && answerOf(runs.of(drawn), property, safetyOnly) === 'same';
   // The runs without faults take long, and the first announcement does not depend on them.
-  if (triesFaultless && progress !== undefined && isShown()) reportUnshrunk(drawn);
+  if (triesFaultless && progress !== undefined && isShown()) keep(drawn);
   const faultless =
     triesFaultless && budget > 0
       ? findFaultless(space, runs, drawn, { property, stop, budget: Math.floor(budget * FAULTLESS_SHARE) })
       : undefined;
   if (faultless !== undefined) drawn = faultless;
   else if (storm !== undefined && isShown()) {
-    const keep = (trial: Trial): void => {
-      drawn = trial;
-      reportUnshrunk(trial);
-    };
-    const keepsSeed = hasPrograms(nemesis.topology);
-    const second = { property, safetyOnly, stop, budget, keepsSeed, progress: keep };
+    const second = { property, safetyOnly, stop, budget, keepsSeed: hasPrograms(nemesis.topology), progress: keep };
     drawn = searchAgain(runs, storm, drawn, second);
     // Reshaping needs hundreds of runs. They come on top, so that the later phases keep theirs.
     const before = runs.count;
