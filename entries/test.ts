@@ -3,7 +3,7 @@
  *
  * @module orrery/test
  */
-import { forwardSavedFunctions } from '../sim/world/host-forwarders.ts';
+import { forwardSavedFunctions } from '../sim/world/host/forwarders.ts';
 
 forwardSavedFunctions();
 

@@ -47,7 +47,7 @@ async function engineWith(modules, names) {
     stdin: {
       contents: [
         "import { serve } from './reports/page/engine/serve.ts';",
-        "import { beginLoading } from './sim/world/host-loading.ts';",
+        "import { beginLoading } from './sim/world/host/loading.ts';",
         ...imports,
         offered,
       ].join('\n'),

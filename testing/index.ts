@@ -14,7 +14,7 @@
  *
  * @module orrery/testing
  */
-import { forwardSavedFunctions } from '../sim/world/host-forwarders.ts';
+import { forwardSavedFunctions } from '../sim/world/host/forwarders.ts';
 
 forwardSavedFunctions();
 

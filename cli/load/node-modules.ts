@@ -5,7 +5,7 @@
 import { builtinModules, createRequire, isBuiltin } from 'node:module';
 import type { Message, Plugin } from 'esbuild';
 import { isInPackages } from '../../programs/os/base/host-paths.ts';
-import { AS_PROGRAM, hasIo, withoutIo } from '../../sim/world/without-io.ts';
+import { AS_PROGRAM, hasIo, withoutIo } from '../../sim/world/host/without-io.ts';
 import { declareFiles, FILES } from './placeholders.ts';
 
 const idOf = (specifier: string): string => specifier.replace(/^node:/, '');

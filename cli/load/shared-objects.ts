@@ -8,8 +8,8 @@ import { watchProperties } from '../../sim/async/changed-globals.ts';
 import { recompiledBy } from '../../sim/async/node-file.ts';
 import { isObject } from '../../sim/base/objects.ts';
 import type { Global } from '../../sim/world/event-loop.ts';
-import { originalOf } from '../../sim/world/host-calls.ts';
-import type { HostFunction } from '../../sim/world/host-functions.ts';
+import { originalOf } from '../../sim/world/host/calls.ts';
+import type { HostFunction } from '../../sim/world/host/functions.ts';
 import { mayShareModules } from './load-scenario.ts';
 
 /** Loading these modules prints a warning or has other effects. */

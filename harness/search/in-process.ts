@@ -15,7 +15,7 @@ import { failureGroups } from '../../sim/search/results/groups.ts';
 import { subjectOf, type SearchSubject } from '../../sim/search/results/tally.ts';
 import { investigateFailure } from '../../sim/search/tasks.ts';
 import { hasPrograms } from '../../sim/search/trials/shrink-budget.ts';
-import { withHostWrappers } from '../../sim/world/host-calls.ts';
+import { withHostWrappers } from '../../sim/world/host/calls.ts';
 import { checkWritable } from '../host/files.ts';
 import { writeSearch } from '../pages/write-reports.ts';
 import { acceptedWarnings } from '../load/known-file.ts';

@@ -1,6 +1,6 @@
 /** Keeps the stores of an `AsyncLocalStorage` from passing between the requests, the nodes and the boots of a run, or to its caller. */
 import type { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
-import type { Owner, Replacement } from '../world/host-functions.ts';
+import type { Owner, Replacement } from '../world/host/functions.ts';
 import { currentLoop } from './current-loop.ts';
 import { builtIn, removeStores } from './host-process.ts';
 

@@ -2,8 +2,8 @@
  * The functions that compute on another thread. For an async node they compute at once, and return their result after the
  * virtual time that the work would take.
  */
-import { withRealHost } from '../world/host-calls.ts';
-import type { Owner, Replacement } from '../world/host-functions.ts';
+import { withRealHost } from '../world/host/calls.ts';
+import type { Owner, Replacement } from '../world/host/functions.ts';
 import { blockingCalls } from './blocking-calls.ts';
 import { currentLoop } from './current-loop.ts';
 import { builtIn, nativeFunctions } from './host-process.ts';

@@ -1,8 +1,8 @@
 /** Delivers the messages of a `MessageChannel` within one node. The ports are real, but Node's event loop never reads them. */
 import type { MessagePort } from 'node:worker_threads';
-import { withRealHost } from '../world/host-calls.ts';
-import type { Owner, Replacement } from '../world/host-functions.ts';
-import { startTimer } from '../world/host-timers.ts';
+import { withRealHost } from '../world/host/calls.ts';
+import type { Owner, Replacement } from '../world/host/functions.ts';
+import { startTimer } from '../world/host/timers.ts';
 import { currentLoop } from './current-loop.ts';
 import { builtIn } from './host-process.ts';
 import type { NodeLoop } from './node-loop.ts';

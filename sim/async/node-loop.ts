@@ -13,7 +13,7 @@ import { EventKind } from '../world/event-kind.ts';
 import { asyncTraitsOf, EXERCISE_FILE_FORM, type EventLoop } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
-import type { SimulatedHost } from '../world/simulated-host.ts';
+import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { currentLoop, setCurrentLoop } from './current-loop.ts';
 import { isRemovedOperation, toError, unhandled } from './errors.ts';
 import { builtIn, drain } from './host-process.ts';

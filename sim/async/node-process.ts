@@ -1,7 +1,7 @@
 /** The `process` of one incarnation: its id, its listeners, its environment, its output and its exit. The host's process sees none of them. */
 import { withRemedy } from '../base/guarded.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
-import { exitError } from '../world/host-exit.ts';
+import { exitError } from '../world/host/exit.ts';
 import { exit } from '../world/process.ts';
 import { isRemovedOperation, unhandled } from './errors.ts';
 import { builtIn } from './host-process.ts';

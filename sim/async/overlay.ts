@@ -1,6 +1,6 @@
 /** Gives each boot its own view of an object of the host, such as `globalThis` or `process.env`. */
 import { SetUpError } from '../base/errors.ts';
-import type { SimulatedHost } from '../world/simulated-host.ts';
+import type { SimulatedHost } from '../world/host/simulated-host.ts';
 
 export type Key = string | symbol;
 

@@ -1,6 +1,6 @@
 /** Gives each boot of a node's file its own global object. The file's code is evaluated in a `with` statement on that object. */
 import type { EventLoop } from '../world/event-loop.ts';
-import type { SimulatedHost } from '../world/simulated-host.ts';
+import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { DATA, restore, SharedObject, type Key } from './overlay.ts';
 
 /** A name that passes a `with` statement is slow, so these globals are variables inside it. */

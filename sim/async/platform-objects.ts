@@ -1,5 +1,5 @@
 /** Makes the objects behind `Request` and `Response` behave alike in every run, test runner and version of Node. */
-import type { Owner, Replacement } from '../world/host-functions.ts';
+import type { Owner, Replacement } from '../world/host/functions.ts';
 import { currentLoop } from './current-loop.ts';
 import { builtIn } from './host-process.ts';
 import { override } from './overlay.ts';

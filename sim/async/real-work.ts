@@ -4,10 +4,10 @@
  * work has escaped refused-io.ts and computations.ts. It cannot finish during a run, so it is an error.
  */
 import { callerPackage } from '../base/source-line.ts';
-import type { Owner, Replacement } from '../world/host-functions.ts';
-import { DISPOSE } from '../world/host-timer.ts';
-import { startTimer } from '../world/host-timers.ts';
-import type { SimulatedHost } from '../world/simulated-host.ts';
+import type { Owner, Replacement } from '../world/host/functions.ts';
+import { DISPOSE } from '../world/host/timer.ts';
+import { startTimer } from '../world/host/timers.ts';
+import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { stackOf } from './errors.ts';
 import type { NodeLoop } from './node-loop.ts';
 import { CHILD, FILE, isStandardStream, LOOKUP, SOCKET, THREAD } from './refused-io.ts';

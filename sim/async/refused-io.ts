@@ -2,8 +2,8 @@
  * Refuses real I/O before it starts. Most of the replaced functions are native ones or methods of classes, so it does not matter
  * whether a library has saved or wrapped the public function.
  */
-import type { Owner, Replacement } from '../world/host-functions.ts';
-import type { SimulatedHost } from '../world/simulated-host.ts';
+import type { Owner, Replacement } from '../world/host/functions.ts';
+import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { currentLoop } from './current-loop.ts';
 import { builtIn, isNodeFetch, nativeFunctions } from './host-process.ts';
 import { PLATFORM_OBJECTS } from './platform-objects.ts';

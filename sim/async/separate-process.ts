@@ -6,10 +6,10 @@
  */
 import { valueAt } from '../base/collections.ts';
 import { callerPackage } from '../base/source-line.ts';
-import { print } from '../world/host-console.ts';
-import { endProcess } from '../world/host-exit.ts';
-import type { Owner } from '../world/host-functions.ts';
-import type { SimulatedHost } from '../world/simulated-host.ts';
+import { print } from '../world/host/console.ts';
+import { endProcess } from '../world/host/exit.ts';
+import type { Owner } from '../world/host/functions.ts';
+import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { currentLoop } from './current-loop.ts';
 import { cancelExit, realProcess } from './host-process.ts';
 import { override, SharedObject, type Key } from './overlay.ts';

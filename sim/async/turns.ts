@@ -1,8 +1,8 @@
 /** Prepares the process for the turns of one run's async nodes, and restores it at the end. */
 import { ConfigError } from '../base/errors.ts';
-import { interceptAlso, withRealHost } from '../world/host-calls.ts';
-import type { Owner } from '../world/host-functions.ts';
-import type { SimulatedHost } from '../world/simulated-host.ts';
+import { interceptAlso, withRealHost } from '../world/host/calls.ts';
+import type { Owner } from '../world/host/functions.ts';
+import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import type { World } from '../world/world.ts';
 import { ASYNC_STORAGE, AsyncContexts } from './async-context.ts';
 import { separateGlobals, watchGlobals } from './changed-globals.ts';

@@ -3,7 +3,7 @@ import { timersIn } from '../async/hangs.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
 import { plural } from '../base/text.ts';
 import { hours, ms, type Micros } from '../base/time.ts';
-import { startTimer } from '../world/host-timers.ts';
+import { startTimer } from '../world/host/timers.ts';
 import type { Chooser } from './chooser.ts';
 
 /** Calls `then` after a generated wait, and at once if that is 0. */

@@ -1,7 +1,7 @@
 /** Defines `WebSocket` and `EventSource` for the length of a run. refused-io.ts redirects `fetch`. */
 import { builtIn } from '../async/host-process.ts';
 import { override } from '../async/overlay.ts';
-import { withRealHost } from '../world/host-calls.ts';
+import { withRealHost } from '../world/host/calls.ts';
 import { ClientSocket } from './client-socket.ts';
 import { currentWebNode } from './web-node.ts';
 

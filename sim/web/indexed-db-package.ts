@@ -5,7 +5,7 @@
 import { builtIn } from '../async/host-process.ts';
 import { valueAt } from '../base/collections.ts';
 import { mapBundle } from '../base/source-line.ts';
-import { withRealHost } from '../world/host-calls.ts';
+import { withRealHost } from '../world/host/calls.ts';
 
 export interface StoredRecord {
   readonly key: unknown;

@@ -3,7 +3,7 @@ import { SimulationError } from '../base/errors.ts';
 import { instantText } from '../base/time.ts';
 import type { CallOp, Response } from './call.ts';
 import { EventKind } from './event-kind.ts';
-import { TimerWait } from './host-timer.ts';
+import { TimerWait } from './host/timer.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
 

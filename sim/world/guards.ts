@@ -3,11 +3,11 @@ import { MODEL, type Actor } from './actor.ts';
 import { ActorGuard } from './actor-guard.ts';
 import { mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
 import type { AsyncObserver } from './event-loop.ts';
-import { interceptHost } from './host-calls.ts';
+import { interceptHost } from './host/calls.ts';
 import type { Node } from './node.ts';
 import { PayloadCopier } from './payload-copier.ts';
 import { SharedState } from './shared-state.ts';
-import { SimulatedHost } from './simulated-host.ts';
+import { SimulatedHost } from './host/simulated-host.ts';
 import type { World } from './world.ts';
 
 export class Guards {

@@ -3,7 +3,7 @@ import { NEVER, type Micros } from '../base/time.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import { CallOp, type Response } from './call.ts';
 import type { OrderRules } from './director.ts';
-import { TimerWait } from './host-timer.ts';
+import { TimerWait } from './host/timer.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
 import { isPooled } from './pooled-connections.ts';

@@ -18,7 +18,7 @@ import { Digest } from '../trace/digest.ts';
 import type { Actor, Flow, NodeRef } from './actor.ts';
 import { type CallOp, responseTo } from './call.ts';
 import type { CallError } from './call-error.ts';
-import type { CheckTimers } from './check-timers.ts';
+import type { CheckTimers } from './host/check-timers.ts';
 import { CompiledActor, MessageNames, type TimerStep } from './compiled-actor.ts';
 import { countInFlight } from './conservation.ts';
 import type { Context } from './context.ts';

@@ -10,9 +10,9 @@ const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'project', 'd
 /** They replace or inspect the host's globals, and no result of a run depends on what they find. */
 const HOST_WATCHERS: readonly string[] = [
   'sim/base/runtime.ts',
-  'sim/world/host-callbacks.ts',
-  'sim/world/host-calls.ts',
-  'sim/world/host-forwarders.ts',
+  'sim/world/host/callbacks.ts',
+  'sim/world/host/calls.ts',
+  'sim/world/host/forwarders.ts',
   'sim/check/core/host-assertions.ts',
 ];
 

@@ -206,7 +206,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'services/base/',
   ],
   entries: [
-    'sim/world/host-forwarders.ts',
+    'sim/world/host/forwarders.ts',
     'sim/async/blocking-calls.ts',
     'sim/async/host-process.ts',
     'sim/search/strategies/strategy.ts',

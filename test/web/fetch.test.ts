@@ -170,7 +170,7 @@ describe('the first run of a process @slow', () => {
       note(await work());
     }, { options: { hosts: { '127.0.0.1': 'a' } } }).then(String, String);
     const text = async (call = fetch) => (await call(url)).text();`;
-  const FORWARD = "(await import('./sim/world/host-forwarders.ts')).forwardSavedFunctions();";
+  const FORWARD = "(await import('./sim/world/host/forwarders.ts')).forwardSavedFunctions();";
 
   test.each([
     ['orrery', ''],

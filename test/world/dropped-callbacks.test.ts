@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync, gzip, gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from '@jest/globals';
 import { always, defineScenario, holds, profileNamed, run, sometimes } from '../../sim/index.ts';
-import { ORIGINAL } from '../../sim/world/host-forwarders.ts';
+import { ORIGINAL } from '../../sim/world/host/forwarders.ts';
 import { searchSchedules } from '../../sim/search/index.ts';
 
 /** Another test file may have installed the forwarders, and these are the functions from before that. */

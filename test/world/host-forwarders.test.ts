@@ -2,7 +2,7 @@
 import crypto from 'node:crypto';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
-import { forwardSavedFunctions } from '../../sim/world/host-forwarders.ts';
+import { forwardSavedFunctions } from '../../sim/world/host/forwarders.ts';
 import { notesOf, now } from '../async/play.ts';
 
 forwardSavedFunctions();

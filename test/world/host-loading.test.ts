@@ -1,4 +1,4 @@
-import { beginLoading } from '../../sim/world/host-loading.ts';
+import { beginLoading } from '../../sim/world/host/loading.ts';
 
 function whileLoading(read) {
   const end = beginLoading();

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { ms } from '../../sim/base/time.ts';
 import { defineModel } from '../../sim/world/actor.ts';
-import { SimulatedHost } from '../../sim/world/simulated-host.ts';
+import { SimulatedHost } from '../../sim/world/host/simulated-host.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 
 test('a flow gets the clocks and randomness of its node, and other code true time and another stream', () => {

@@ -33,7 +33,7 @@ import type { FindingEntry } from '../../../reports/index.ts';
 import { messageOf } from '../../../harness/host/error-location.ts';
 import { Exit } from '../../host/exit-codes.ts';
 import { listingState } from '../../../sim/run/digest-of.ts';
-import { withHostWrappers } from '../../../sim/world/host-calls.ts';
+import { withHostWrappers } from '../../../sim/world/host/calls.ts';
 import { rejectUnhandled, withHostGuard } from '../../host/host-guard.ts';
 import { postNote, saveCode, serve, watched } from '../../host/run-activity.ts';
 import { SharedObjects } from '../../load/shared-objects.ts';

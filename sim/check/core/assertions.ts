@@ -6,7 +6,7 @@ import { canonicalJson } from '../../base/json.ts';
 import { isObject } from '../../base/objects.ts';
 import { truncate } from '../../base/text.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import { nodeModule } from '../../world/host-calls.ts';
+import { nodeModule } from '../../world/host/calls.ts';
 import type { World } from '../../world/world.ts';
 import type { Verdict } from './verdict.ts';
 

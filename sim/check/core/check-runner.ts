@@ -10,7 +10,7 @@ import { waitingAt } from '../../world/load-backlog.ts';
 import type { NodeRef } from '../../world/actor.ts';
 import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
 import type { Node } from '../../world/node.ts';
-import { observedUnixMs } from '../../world/simulated-host.ts';
+import { observedUnixMs } from '../../world/host/simulated-host.ts';
 import type { World } from '../../world/world.ts';
 import type { Observer } from '../../world/observer.ts';
 import type { Check, CheckRun, FaultlessRun, NodeView, RunView } from './check.ts';

@@ -1,6 +1,6 @@
 /** Provides `orrery/assert` to the code that runs on the host: async nodes, actors, `build` and checks. */
 import { callerPlace } from '../../base/source-line.ts';
-import { nodeModule } from '../../world/host-calls.ts';
+import { nodeModule } from '../../world/host/calls.ts';
 import type { World } from '../../world/world.ts';
 import { assertionLogOf, type Assertion } from './assertions.ts';
 

@@ -10,8 +10,8 @@ import { durationText, instantText, ms, parsePeriod } from '../../base/time.ts';
 import { finished, type Slices } from '../../kernel/engine.ts';
 import { DEFAULT_EVENT_TIMEOUT, type Limits } from '../../kernel/limits.ts';
 import { currentEventText } from '../../world/event-text.ts';
-import { withRealHost } from '../../world/host-calls.ts';
-import type { SimulatedHost } from '../../world/simulated-host.ts';
+import { withRealHost } from '../../world/host/calls.ts';
+import type { SimulatedHost } from '../../world/host/simulated-host.ts';
 import type { World } from '../../world/world.ts';
 import {
   CALLER,

@@ -3,7 +3,7 @@
  * blocks, including Node's own, so the state that those would have reset needs a repair.
  */
 import { otherRuntime } from '../../base/runtime.ts';
-import { nodeModule, originalOf, withRealHost } from '../../world/host-calls.ts';
+import { nodeModule, originalOf, withRealHost } from '../../world/host/calls.ts';
 
 export interface Process extends NodeJS.Process {
   /** Runs ticks and promise jobs until none is left. */

@@ -4,20 +4,20 @@
  * Globals are replaced only for the length of a run. Each function has one lasting wrapper, which calls the original outside
  * a run. A library may therefore keep a reference to it.
  */
-import { valueAt } from '../base/collections.ts';
-import { rejectBun } from '../base/runtime.ts';
-import { standIns } from '../base/stand-ins.ts';
-import type { DroppedCallbacks } from './dropped-callbacks.ts';
-import { watchCallbacks, type AsyncHooks, type PromiseHooks } from './host-callbacks.ts';
-import { CLOCKS } from './host-clocks.ts';
-import { CONSOLE } from './host-console.ts';
-import { EXITS } from './host-exit.ts';
-import { forwarders, ORIGINAL } from './host-forwarders.ts';
-import type { HostFunction, Owner, Replacement } from './host-functions.ts';
-import { LOCAL_FUNCTIONS } from './host-locale.ts';
-import { holderOf, Patch, type Properties } from './host-patch.ts';
-import { RANDOMNESS } from './host-random.ts';
-import { GLOBAL_TIMERS, OTHER_CALLBACKS } from './host-timers.ts';
+import { valueAt } from '../../base/collections.ts';
+import { rejectBun } from '../../base/runtime.ts';
+import { standIns } from '../../base/stand-ins.ts';
+import type { DroppedCallbacks } from '../dropped-callbacks.ts';
+import { watchCallbacks, type AsyncHooks, type PromiseHooks } from './callbacks.ts';
+import { CLOCKS } from './clocks.ts';
+import { CONSOLE } from './console.ts';
+import { EXITS } from './exit.ts';
+import { forwarders, ORIGINAL } from './forwarders.ts';
+import type { HostFunction, Owner, Replacement } from './functions.ts';
+import { LOCAL_FUNCTIONS } from './locale.ts';
+import { holderOf, Patch, type Properties } from './patch.ts';
+import { RANDOMNESS } from './random.ts';
+import { GLOBAL_TIMERS, OTHER_CALLBACKS } from './timers.ts';
 import type { AsyncResourceClass, SimulatedHost } from './simulated-host.ts';
 
 interface NodeModules {

@@ -1,6 +1,6 @@
 /** The functions that depend on the host's time zone and locale. During a run, these are UTC and en-US. */
-import { localTexts } from '../base/local-time.ts';
-import type { HostFunction, Owner, Replacement } from './host-functions.ts';
+import { localTexts } from '../../base/local-time.ts';
+import type { HostFunction, Owner, Replacement } from './functions.ts';
 
 const LOCALE = 'en-US';
 

@@ -1,5 +1,5 @@
 /** Node's modules with I/O, in a form that code can import and cannot call during a run. */
-import { activeHost, nodeModule } from './host-calls.ts';
+import { activeHost, nodeModule } from './calls.ts';
 
 const WITH_IO =
   /^(_http_|_tls_)|^(child_process|cluster|dgram|dns|fs|http2?|https|inspector|net|repl|sqlite|test|tls|trace_events|wasi|worker_threads)(\/|$)/;

@@ -1,10 +1,10 @@
 /** The host's functions that take a callback. A node's timers run in the simulation, and other callbacks are noted. */
-import { hasChange } from '../base/behaviour.ts';
-import { isObject } from '../base/objects.ts';
-import { standIns } from '../base/stand-ins.ts';
-import { ms, type Micros } from '../base/time.ts';
-import type { HostFunction, Owner, Replacement, Substitute } from './host-functions.ts';
-import { HostTimer, type TimerKind } from './host-timer.ts';
+import { hasChange } from '../../base/behaviour.ts';
+import { isObject } from '../../base/objects.ts';
+import { standIns } from '../../base/stand-ins.ts';
+import { ms, type Micros } from '../../base/time.ts';
+import type { HostFunction, Owner, Replacement, Substitute } from './functions.ts';
+import { HostTimer, type TimerKind } from './timer.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 /** A turn of the event loop takes some time, so that a loop of immediates can wait for the clock. */

@@ -1,5 +1,5 @@
 /** Changes one property of the host, and restores it. */
-import type { HostFunction, Replacement } from './host-functions.ts';
+import type { HostFunction, Replacement } from './functions.ts';
 
 export type Properties = Record<string, unknown>;
 

@@ -1,5 +1,5 @@
 /** The functions that would end the host's process, and with it the test or the command that has started the run. */
-import type { Owner, Replacement } from './host-functions.ts';
+import type { Owner, Replacement } from './functions.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 /** The message is a part of the name of the violated check, which repros and known findings store. */

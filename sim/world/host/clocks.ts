@@ -1,7 +1,7 @@
 /** The host's clocks, which show virtual time during a run. */
-import { hasChange } from '../base/behaviour.ts';
-import { withUtcMark } from '../base/local-time.ts';
-import { callingStub, type HostFunction, type Owner, type Replacement, type Substitute } from './host-functions.ts';
+import { hasChange } from '../../base/behaviour.ts';
+import { withUtcMark } from '../../base/local-time.ts';
+import { callingStub, type HostFunction, type Owner, type Replacement, type Substitute } from './functions.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 const clock = (name: string, call: Substitute): Replacement => ({ call, stubbed: callingStub('host-time', name) });

@@ -1,10 +1,10 @@
 /** The host's console, which writes to the output of a run. */
-import { canonicalJson } from '../base/json.ts';
-import { isObject } from '../base/objects.ts';
-import type { Owner, Replacement } from './host-functions.ts';
-import type { PrintedLine } from './output.ts';
+import { canonicalJson } from '../../base/json.ts';
+import { isObject } from '../../base/objects.ts';
+import type { Owner, Replacement } from './functions.ts';
+import type { PrintedLine } from '../output.ts';
 import type { SimulatedHost } from './simulated-host.ts';
-import { Snapshots } from './snapshots.ts';
+import { Snapshots } from '../snapshots.ts';
 
 const MARKS = /%[sdifjoOc%]/g;
 

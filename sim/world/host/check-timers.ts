@@ -4,7 +4,7 @@
  * They follow true time, and are no events, because a check must not change the digest. Each runs before the first event
  * at or after its time.
  */
-import type { Micros } from '../base/time.ts';
+import type { Micros } from '../../base/time.ts';
 
 /** One period of a timer. */
 export interface Wait {

@@ -2,16 +2,16 @@
  * The time and randomness that ordinary code gets during a run. A handler gets those of its node. Other code, such as `build`
  * or a check that reads a library's object, gets true time and a separate stream.
  */
-import { hasChange } from '../base/behaviour.ts';
-import { valueAt } from '../base/collections.ts';
-import { sourceLine } from '../base/source-line.ts';
-import { ms, type Micros } from '../base/time.ts';
-import { RandomStream } from '../random/stream.ts';
-import { actorWarning, type ActorWarning } from './actor-warning.ts';
-import { DroppedCallbacks } from './dropped-callbacks.ts';
-import type { HostTimer } from './host-timer.ts';
-import type { Node } from './node.ts';
-import type { World } from './world.ts';
+import { hasChange } from '../../base/behaviour.ts';
+import { valueAt } from '../../base/collections.ts';
+import { sourceLine } from '../../base/source-line.ts';
+import { ms, type Micros } from '../../base/time.ts';
+import { RandomStream } from '../../random/stream.ts';
+import { actorWarning, type ActorWarning } from '../actor-warning.ts';
+import { DroppedCallbacks } from '../dropped-callbacks.ts';
+import type { HostTimer } from './timer.ts';
+import type { Node } from '../node.ts';
+import type { World } from '../world.ts';
 
 /** 2030-01-01T00:00:00Z, the default start of programs too. */
 const EPOCH_MS = 1_893_456_000_000;

@@ -1,7 +1,7 @@
 /** Gives the top level of a scenario's modules the date and the repeatable randomness that a run has. */
-import { interceptLoading } from './host-calls.ts';
+import { interceptLoading } from './calls.ts';
 import { SimulatedHost } from './simulated-host.ts';
-import { World } from './world.ts';
+import { World } from '../world.ts';
 
 export const newLoadingHost = (): SimulatedHost => new SimulatedHost(new World({ seed: 'load' }));
 

@@ -1,8 +1,8 @@
 /** The host's sources of randomness, which follow the seed during a run. */
-import { hasChange } from '../base/behaviour.ts';
-import type { RandomStream } from '../random/stream.ts';
-import { callingStub, type Owner, type Replacement, type Substitute } from './host-functions.ts';
-import { startTimer } from './host-timers.ts';
+import { hasChange } from '../../base/behaviour.ts';
+import type { RandomStream } from '../../random/stream.ts';
+import { callingStub, type Owner, type Replacement, type Substitute } from './functions.ts';
+import { startTimer } from './timers.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 const seeded = (name: string, call: Substitute): Replacement => ({ call, stubbed: callingStub('host-random', name) });

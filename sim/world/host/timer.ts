@@ -3,11 +3,11 @@
  *
  * A node's timer waits as `ctx.sleep` does, so it follows the node's clock, is held by a pause, and ends with its incarnation.
  */
-import { placeOf, sourceFrames, type Frame } from '../base/source-line.ts';
-import type { Micros } from '../base/time.ts';
-import { SleepOp } from './call.ts';
+import { placeOf, sourceFrames, type Frame } from '../../base/source-line.ts';
+import type { Micros } from '../../base/time.ts';
+import { SleepOp } from '../call.ts';
 import { CheckTimers, type Wait } from './check-timers.ts';
-import type { Node } from './node.ts';
+import type { Node } from '../node.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 export type TimerKind = 'setTimeout' | 'setInterval' | 'setImmediate';
