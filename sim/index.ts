@@ -61,7 +61,7 @@ export {
   type Reply,
 } from './world/actor.ts';
 export { defineJournal, type ActorJournal, type JournalOptions } from './world/journal.ts';
-export type { ActorWarning } from './world/actor-warning.ts';
+export type { ActorWarning } from './world/guards/actor-warning.ts';
 export type { Attempted } from './world/attempt.ts';
 export type { Context } from './world/context.ts';
 export type { CallOptions, SendOptions } from './world/message-options.ts';

@@ -15,7 +15,7 @@ import { currentName, SCENARIO_FILES, underOldName } from '../../compat/scenario
 import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
 import { watchLastingState } from '../../sim/run/lasting-state.ts';
-import type { ActorWarning } from '../../sim/world/actor-warning.ts';
+import type { ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 import { accepting, withAcceptedComment, withoutAcceptedComment } from './accepted-callbacks.ts';
 import { bundler } from './bundler.ts';
 import { classicFile } from './classic-designs.ts';

@@ -1,6 +1,6 @@
 /** Simulates the host for a scenario's modules while they load, but not for the other work of the command. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { ActorWarning } from '../../sim/world/actor-warning.ts';
+import type { ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 import { interceptLoading } from '../../sim/world/host/calls.ts';
 import { newLoadingHost } from '../../sim/world/host/loading.ts';
 import type { SimulatedHost } from '../../sim/world/host/simulated-host.ts';

@@ -7,7 +7,7 @@
 import { SourceMap, type SourceMapping } from 'node:module';
 import { posix } from 'node:path';
 import type { Scenario, World } from '../../sim/internal.ts';
-import { actorWarning, type ActorWarning } from '../../sim/world/actor-warning.ts';
+import { actorWarning, type ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 
 const GENERATOR = /^(?:function\* ([\w$]+)\(|var ([\w$]+) = function\*)/gm;
 const CALL = /^( +(?:(?:\} )?else )?(?:(?:if|for|while) \(.*\) )?)([\w$]+|ctx\.retry)\(/;

@@ -2,7 +2,7 @@
 import { builtInTypeOf } from '../../sim/base/built-in.ts';
 import { isObject } from '../../sim/base/objects.ts';
 import type { Node } from '../../sim/world/node.ts';
-import { isGetter } from '../../sim/world/user-objects.ts';
+import { isGetter } from '../../sim/world/guards/user-objects.ts';
 
 /** A turn's line is that of its last use of the highest rank. One that only reads has returned at its last read. */
 export const RANK = { wait: 0, read: 1, send: 2, useOfChanged: 3, write: 4, journalWrite: 5 } as const;

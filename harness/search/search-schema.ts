@@ -8,7 +8,7 @@ import { FAULT_FAMILIES } from '../../sim/faults/core/family.ts';
 import { IMPACTS } from '../../sim/search/results/groups.ts';
 import { RUN_PURPOSES } from '../../sim/search/trials/run-counter.ts';
 import { UNTESTED_REASONS } from '../../sim/search/results/tolerance.ts';
-import { ACTOR_WARNING_CODES } from '../../sim/world/actor-warning.ts';
+import { ACTOR_WARNING_CODES } from '../../sim/world/guards/actor-warning.ts';
 
 const WHOLE = 'an integer of at least 0';
 export const count = v.pipe(v.number(WHOLE), v.safeInteger(WHOLE), v.minValue(0, WHOLE));

@@ -11,7 +11,7 @@ import { componentsWith, controlNodes, isController, isControlRole, splitInferre
 import { MAX_COMPONENTS } from './components.ts';
 import { operatingNodes } from './tallies.ts';
 import type { RouteWarning } from '../../sim/check/core/default-checks.ts';
-import type { ActorWarning } from '../../sim/world/actor-warning.ts';
+import type { ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 
 export interface RunWarning {
   /** `run` marks an entry of `RunResult.warnings`. */

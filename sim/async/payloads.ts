@@ -1,7 +1,7 @@
 /** Copies the data that leaves a node's memory, and finds the parts that no network or disk could carry. */
 import { builtInTypeOf } from '../base/built-in.ts';
 import { isObject } from '../base/objects.ts';
-import { isInstance } from '../world/user-objects.ts';
+import { isInstance } from '../world/guards/user-objects.ts';
 import type { NodeLoop } from './node-loop.ts';
 
 export const isPromise = (value: unknown): boolean => isObject(value) && builtInTypeOf(value) === 'Promise';

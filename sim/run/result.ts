@@ -32,7 +32,7 @@ import type { RouteWarning } from '../check/core/default-checks.ts';
 import type { ExperimentReport, ExperimentTask } from '../world/experiment.ts';
 import type { ExploredSequence, RequestSequence } from '../world/request-sequence.ts';
 import type { StateField } from '../trace/state-fields.ts';
-import type { ActorWarning } from '../world/actor-warning.ts';
+import type { ActorWarning } from '../world/guards/actor-warning.ts';
 
 /** The version of the result's schema. It is incremented when a field changes its meaning. */
 export const RESULT_SCHEMA_VERSION = 1;

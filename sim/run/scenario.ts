@@ -15,7 +15,7 @@ import type { Limits } from '../kernel/limits.ts';
 import type { SteadyStateOptions } from '../check/steady-state/options.ts';
 import type { Audit } from './audit.ts';
 import { checkParamSpecs, type ParamSpecs, type ParamsOf } from './params.ts';
-import { CALLBACK_KINDS, type CallbackKind } from '../world/dropped-callbacks.ts';
+import { CALLBACK_KINDS, type CallbackKind } from '../world/guards/dropped-callbacks.ts';
 import type { World } from '../world/world.ts';
 import { labelsFrom, SCENARIO_NAME, type Lesson } from './scenario-labels.ts';
 import { checkNeeds, type ScenarioNeeds } from './scenario-needs.ts';

@@ -12,7 +12,7 @@ import type { World } from '../world/world.ts';
 import type { RequiredRecovery } from './required-recovery.ts';
 import type { RunResult } from './result.ts';
 import type { Scenario } from './scenario.ts';
-import { mergeActorWarnings } from '../world/actor-warning.ts';
+import { mergeActorWarnings } from '../world/guards/actor-warning.ts';
 import { callVacuity, keepVacuity } from './vacuity.ts';
 import { vacuityWarnings } from '../base/vacuity-warnings.ts';
 import { plural } from '../base/text.ts';

@@ -9,7 +9,7 @@
  * Both kinds reply by returning a value. The receiver gets a copy of each payload and reply. A run warns if one aliases
  * the state, so copy that part with `copyOf`.
  */
-import { checkActor } from './check-actor.ts';
+import { checkActor } from './guards/check-actor.ts';
 import type { Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Context } from './context.ts';

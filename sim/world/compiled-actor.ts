@@ -1,6 +1,6 @@
 /** An actor's handlers in arrays indexed by message and timer number, so that dispatch needs no lookup by name. */
 import type { Actor, ConservationRule, Flow } from './actor.ts';
-import { checkActor } from './check-actor.ts';
+import { checkActor } from './guards/check-actor.ts';
 import type { Context } from './context.ts';
 
 export type HandlerStep = (state: unknown, payload: unknown, ctx: Context<unknown>) => unknown;

@@ -35,7 +35,7 @@ import { armTimer, cancelTimer } from './timers.ts';
 import type { World } from './world.ts';
 import { keyedTimersOf, timerPlace } from './keyed-timers.ts';
 import { NO_EVENT } from '../kernel/event-queue.ts';
-import { awaited, type ActorGuard } from './actor-guard.ts';
+import { awaited, type ActorGuard } from './guards/actor-guard.ts';
 import { attempting, type Attempted } from './attempt.ts';
 import { createCall, duration } from './create-call.ts';
 import type { Narrator } from './narrator.ts';

@@ -26,7 +26,7 @@ import type { Node } from './node.ts';
 import { Op } from './op.ts';
 import { partialCrashText, type WriteFate } from './partial-crash.ts';
 import { PendingWrites } from './pending-writes.ts';
-import { awaited } from './actor-guard.ts';
+import { awaited } from './guards/actor-guard.ts';
 
 /** The unsynced writes that survive a crash: none, a prefix, a random subset, or a prefix with a torn last write. */
 export type CrashKeeps = 'nothing' | 'prefix' | 'subset' | 'torn';

@@ -41,7 +41,7 @@ import type { Silence } from './silence.ts';
 import type { World } from './world.ts';
 import { FaultPoints } from './fault-points.ts';
 import type { KeyedTimers } from './keyed-timers.ts';
-import type { ActorGuard } from './actor-guard.ts';
+import type { ActorGuard } from './guards/actor-guard.ts';
 
 /** The status of a node. */
 export type Lifecycle = 'up' | 'paused' | 'crashed' | 'restarting' | 'gone';

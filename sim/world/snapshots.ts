@@ -9,9 +9,9 @@ import { builtInTypeOf } from '../base/built-in.ts';
 import { canonicalJson } from '../base/json.ts';
 import { isObject } from '../base/objects.ts';
 import { isPlainRecord } from '../base/same-data.ts';
-import { isEngineObject } from './engine-objects.ts';
+import { isEngineObject } from './guards/engine-objects.ts';
 import type { Node } from './node.ts';
-import { hasPrivateFields, isGetter } from './user-objects.ts';
+import { hasPrivateFields, isGetter } from './guards/user-objects.ts';
 
 const MAX_DEPTH = 40;
 /** Below this depth, an object with more than this number of values is shown only once. A graph would explode as a tree. */

@@ -43,7 +43,7 @@ import { Tracer } from './tracer.ts';
 import { trafficCounts, type TrafficCounts } from './traffic.ts';
 import { Output, type PrintedLine } from './output.ts';
 import { recordCompletion, recordInvocation, skippedOperation } from './client-operations.ts';
-import { Guards } from './guards.ts';
+import { Guards } from './guards/guards.ts';
 import { OperationWithheld, SKIPPED, Withholding } from './operation-limits.ts';
 import type { WorldOptions } from './world-options.ts';
 import type { ExplorationClock, ExploredSequence } from './request-sequence.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { packStates, unpackStates } from '../../reports/packing/recorded-states.ts';
 import { StateHistory } from '../../reports/views/state-history.ts';
 import { always, crash, run } from '../../sim/index.ts';
-import { PayloadCopier } from '../../sim/world/payload-copier.ts';
+import { PayloadCopier } from '../../sim/world/guards/payload-copier.ts';
 import { init, ticking } from './ticking.ts';
 
 const fresh = () => ({ list: [], table: { counts: new Map(), seen: new Set() } });

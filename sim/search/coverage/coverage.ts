@@ -17,7 +17,7 @@ import type { SessionSummary } from '../../run/session-summary.ts';
 import { mergeSessions } from './session-coverage.ts';
 import { mergeReasons, type UndecidedReason } from './undecided-reasons.ts';
 import { mergeRouteWarnings, type SearchedWarning } from './route-warnings.ts';
-import { mergeActorWarnings, type ActorWarning } from '../../world/actor-warning.ts';
+import { mergeActorWarnings, type ActorWarning } from '../../world/guards/actor-warning.ts';
 import { mergeVacuity, vacuityOf } from '../../run/vacuity.ts';
 import type { Vacuity } from '../../base/vacuity-warnings.ts';
 import { mergeWorkWarnings, type WorkWarning } from './work-warnings.ts';

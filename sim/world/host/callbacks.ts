@@ -1,5 +1,5 @@
 /** Reports the promises and the other asynchronous resources of Node to the run that is on the stack. */
-import type { DroppedCallbacks } from '../dropped-callbacks.ts';
+import type { DroppedCallbacks } from '../guards/dropped-callbacks.ts';
 
 export interface PromiseHooks {
   createHook(hooks: object): () => void;

@@ -7,7 +7,7 @@
 import { valueAt } from '../../base/collections.ts';
 import { rejectBun } from '../../base/runtime.ts';
 import { standIns } from '../../base/stand-ins.ts';
-import type { DroppedCallbacks } from '../dropped-callbacks.ts';
+import type { DroppedCallbacks } from '../guards/dropped-callbacks.ts';
 import { watchCallbacks, type AsyncHooks, type PromiseHooks } from './callbacks.ts';
 import { CLOCKS } from './clocks.ts';
 import { CONSOLE } from './console.ts';

@@ -6,11 +6,11 @@
  * warns. A later run gets the object itself. If it is still as the last run left it, those contents are restored, with a
  * warning. Otherwise the caller has changed it, and it stays as it is.
  */
-import { builtInTypeOf, copyBuiltIn } from '../base/built-in.ts';
-import { isObject } from '../base/objects.ts';
+import { builtInTypeOf, copyBuiltIn } from '../../base/built-in.ts';
+import { isObject } from '../../base/objects.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
 import { isEngineObject } from './engine-objects.ts';
-import type { Node } from './node.ts';
+import type { Node } from '../node.ts';
 import { blankLike, contentsOf, hasContents, setContents, type Contents } from './object-contents.ts';
 import { hasPrivateFields, isInstance, isNodeRef } from './user-objects.ts';
 

@@ -4,17 +4,17 @@
  * Every payload is copied, so a run does not depend on which messages are inspected or on whether it is recorded. The
  * inspections only find warnings.
  */
-import { isObject } from '../base/objects.ts';
-import { sourceLine } from '../base/source-line.ts';
+import { isObject } from '../../base/objects.ts';
+import { sourceLine } from '../../base/source-line.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
-import type { HandlerStep } from './compiled-actor.ts';
+import type { HandlerStep } from '../compiled-actor.ts';
 import { ForgottenWaits } from './forgotten-waits.ts';
-import type { Node } from './node.ts';
-import type { Op } from './op.ts';
+import type { Node } from '../node.ts';
+import type { Op } from '../op.ts';
 import { type PayloadCopier } from './payload-copier.ts';
 import { MessageSample } from './shared-memory.ts';
 import { hasPrivateFields } from './user-objects.ts';
-import type { World } from './world.ts';
+import type { World } from '../world.ts';
 
 /** The number of reads of the state that get a stack trace, once the reply of a flow has shared memory. */
 const TRACED_READS = 64;

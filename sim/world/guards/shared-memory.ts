@@ -1,8 +1,8 @@
 /** Inspects a sample of the messages of one type for objects that are also in the sender's state. */
-import { isObject } from '../base/objects.ts';
-import { isPlainRecord } from '../base/same-data.ts';
-import { sourceLine } from '../base/source-line.ts';
-import type { HandlerStep } from './compiled-actor.ts';
+import { isObject } from '../../base/objects.ts';
+import { isPlainRecord } from '../../base/same-data.ts';
+import { sourceLine } from '../../base/source-line.ts';
+import type { HandlerStep } from '../compiled-actor.ts';
 import { type PayloadCopier } from './payload-copier.ts';
 
 /** The first messages are all inspected, and later ones at intervals that grow by this factor. */

@@ -1,11 +1,11 @@
 /** Finds the callbacks that a run has asked for and cannot call, such as the continuations of promises. */
-import { isObject } from '../base/objects.ts';
-import { sourceLine } from '../base/source-line.ts';
-import { ms, type Micros } from '../base/time.ts';
+import { isObject } from '../../base/objects.ts';
+import { sourceLine } from '../../base/source-line.ts';
+import { ms, type Micros } from '../../base/time.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
-import { DISPOSE } from './host/timer.ts';
+import { DISPOSE } from '../host/timer.ts';
 import { OutsidePromises } from './outside-promises.ts';
-import type { SimulatedHost } from './host/simulated-host.ts';
+import type { SimulatedHost } from '../host/simulated-host.ts';
 
 /** The subjects of the warning `host-async`. Users list them to accept it. */
 export const CALLBACK_KINDS = [

@@ -1,6 +1,6 @@
 /** Validates actors at run time, because JavaScript callers have no type checks. */
-import { ConfigError } from '../base/errors.ts';
-import { rejectUnknownFields } from '../base/known-fields.ts';
+import { ConfigError } from '../../base/errors.ts';
+import { rejectUnknownFields } from '../../base/known-fields.ts';
 
 const ACTOR_FIELDS = [
   'role',

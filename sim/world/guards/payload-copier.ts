@@ -5,13 +5,13 @@
  * object are copied later, so that the stack cannot overflow. Node references keep their identity.
  */
 import { current, isDraft } from 'immer';
-import { builtInTypeOf, copyBuiltIn } from '../base/built-in.ts';
-import { isOpaque } from '../base/json.ts';
-import { isObject } from '../base/objects.ts';
-import type { NodeRef } from './actor.ts';
-import { CallError } from './call-error.ts';
+import { builtInTypeOf, copyBuiltIn } from '../../base/built-in.ts';
+import { isOpaque } from '../../base/json.ts';
+import { isObject } from '../../base/objects.ts';
+import type { NodeRef } from '../actor.ts';
+import { CallError } from '../call-error.ts';
 import { isInstance, isNodeRef } from './user-objects.ts';
-import { untracked } from './write-tracker.ts';
+import { untracked } from '../write-tracker.ts';
 
 /** Up to this number of objects, a linear search is faster than a map. */
 const FEW = 24;

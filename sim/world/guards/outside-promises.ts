@@ -1,9 +1,9 @@
 /** Finds the promises for which an async node waits although they are not a node's, such as one that a module has created. */
-import { Existing } from '../base/attachment.ts';
-import { sourceLine } from '../base/source-line.ts';
+import { Existing } from '../../base/attachment.ts';
+import { sourceLine } from '../../base/source-line.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
-import { nodeModule } from './host/calls.ts';
-import type { SimulatedHost } from './host/simulated-host.ts';
+import { nodeModule } from '../host/calls.ts';
+import type { SimulatedHost } from '../host/simulated-host.ts';
 
 const TEXT =
   "a node waits for a promise that was created outside the nodes and never settles, so the code after it did not run: start that work in the node's function";

@@ -1,14 +1,14 @@
 /** The guards of a world's custom actors, and their warnings. */
-import { MODEL, type Actor } from './actor.ts';
+import { MODEL, type Actor } from '../actor.ts';
 import { ActorGuard } from './actor-guard.ts';
 import { mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
-import type { AsyncObserver } from './event-loop.ts';
-import { interceptHost } from './host/calls.ts';
-import type { Node } from './node.ts';
+import type { AsyncObserver } from '../event-loop.ts';
+import { interceptHost } from '../host/calls.ts';
+import type { Node } from '../node.ts';
 import { PayloadCopier } from './payload-copier.ts';
 import { SharedState } from './shared-state.ts';
-import { SimulatedHost } from './host/simulated-host.ts';
-import type { World } from './world.ts';
+import { SimulatedHost } from '../host/simulated-host.ts';
+import type { World } from '../world.ts';
 
 export class Guards {
   /** Present while the host's clocks, randomness, timers and console are simulated. */

@@ -1,6 +1,6 @@
 /** Classifies the objects in the states and payloads of custom actors, without running their code. */
-import { builtInTypeOf } from '../base/built-in.ts';
-import type { NodeRef } from './actor.ts';
+import { builtInTypeOf } from '../../base/built-in.ts';
+import type { NodeRef } from '../actor.ts';
 
 /** A `NodeRef` keeps its identity, so that `===` works on it. */
 export const isNodeRef = (value: Partial<NodeRef>, nodes: readonly { readonly ref: NodeRef }[]): boolean =>
