@@ -7,15 +7,15 @@ import { STORE_RESTARTS, powerFlickers, slowDisks, slowDisksChecks, type SlowDis
 
 const SMALL: LsmOptions = { memoryRows: 4, compactionTrigger: 2, ratio: 2, stopFrom: 3 };
 /** When writes stall, one more memtable may already be full. */
-const MOST_TABLES = 4;
-const FEW_TABLES = `a read has at most ${MOST_TABLES} unmerged tables to look into`;
+const MAX_TABLES = 4;
+const FEW_TABLES = `a read has at most ${MAX_TABLES} unmerged tables to look into`;
 
 const checks = (built: SlowDisks): readonly Check[] => [
   always(
     FEW_TABLES,
     (view) => {
       const tables = view.state<EngineStoreState<LsmState>>(built.store)?.engine.levels[0]?.length ?? 0;
-      return tables <= MOST_TABLES || `${built.store.id} has ${tables} flushed tables that wait for compaction`;
+      return tables <= MAX_TABLES || `${built.store.id} has ${tables} flushed tables that wait for compaction`;
     },
     { roles: ['store'] },
   ),

@@ -8,8 +8,8 @@ import { someSuccess } from './worlds/stateful-checks.ts';
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 import { workGroupNemesis } from './worlds/work-group.ts';
 
-const MOST_AHEAD = 5;
-const NOT_STUCK = `no urgent message waits behind more than ${MOST_AHEAD} bulk messages`;
+const MAX_AHEAD = 5;
+const NOT_STUCK = `no urgent message waits behind more than ${MAX_AHEAD} bulk messages`;
 
 /** The ID of a message starts with the name of its producer. */
 const isUrgent = ({ id }: { readonly id: string }): boolean => id.startsWith('urgent');
@@ -21,7 +21,7 @@ const urgentFirst = (broker: NodeRef): Check =>
       let ahead = 0;
       for (const message of view.state<QueueState>(broker)?.ready ?? []) {
         if (!isUrgent(message)) ahead++;
-        else if (ahead > MOST_AHEAD)
+        else if (ahead > MAX_AHEAD)
           return { sentence: `${message.id} waits behind ${ahead} bulk messages`, nodes: [broker.id] };
       }
       return true;

@@ -7,7 +7,7 @@ import { someCount } from './worlds/stateful-checks.ts';
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 /** Twice the fair share of 500 keys on eight servers. */
-const MOST_KEYS = 125;
+const MAX_KEYS = 125;
 const BALANCED = 'no server holds more than twice its share of the keys';
 
 function isBalanced({ caches, placement }: ShardedTier): Check {
@@ -20,7 +20,7 @@ function isBalanced({ caches, placement }: ShardedTier): Check {
   const check = always(
     BALANCED,
     (view) => {
-      const full = caches.find(({ id }) => keysOn(view, id) > MOST_KEYS)?.id;
+      const full = caches.find(({ id }) => keysOn(view, id) > MAX_KEYS)?.id;
       if (full === undefined) return true;
       const sentence = `${full} holds ${keysOn(view, full)} of the 500 keys, which the ${placement.name} divides into ${shares()}`;
       return { sentence, nodes: [full] };

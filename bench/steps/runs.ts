@@ -15,8 +15,8 @@ import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
 import { DEEP_BUGS } from '../deep-bugs/index.ts';
 
 const RUNS = 3;
-const MOST_SEEDS = 50;
-const MOST_SCHEDULES = 200;
+const MAX_SEEDS = 50;
+const MAX_SCHEDULES = 200;
 const TERMINAL_WIDTH = 120;
 
 type Given = Readonly<Record<string, boolean>>;
@@ -39,7 +39,7 @@ export function shrunkFinding(scenario: Scenario, seed: string, given: Given = {
   const params = readParams(scenario.params, given);
   const { profiles } = nemesisOf(scenario, params);
   const search = new MixedSearch(scenario, { seed, params, profiles, strategy: 'alternate' });
-  for (let index = 0; index < MOST_SCHEDULES; index++) {
+  for (let index = 0; index < MAX_SCHEDULES; index++) {
     const outcome = search.outcome(index);
     const [property] = outcome.violated;
     if (property !== undefined) return investigate(search.spaceAt(index), outcome, property).finding;
@@ -49,12 +49,12 @@ export function shrunkFinding(scenario: Scenario, seed: string, given: Given = {
 
 function firstFailingSeeds(scenario: Scenario, first: number): Failure[] {
   const failures: Failure[] = [];
-  for (let seed = first; seed < first + MOST_SEEDS; seed++) {
+  for (let seed = first; seed < first + MAX_SEEDS; seed++) {
     const result = run(scenario, { seed: String(seed) });
     if (result.status === 'violated') failures.push({ result });
     if (failures.length === RUNS) return failures;
   }
-  throw new Error(`${scenario.name} violates a check with too few of the first ${MOST_SEEDS} seeds`);
+  throw new Error(`${scenario.name} violates a check with too few of the first ${MAX_SEEDS} seeds`);
 }
 
 /** A protocol bug's own faults are timed for its own seed, so that one run replaces all the searches that miss it. */
@@ -70,12 +70,12 @@ export function failuresOf(scenario: Scenario, find: typeof shrunkFinding = shru
 /** Returns the shrunk findings of the first searches that find the bug of an async system. */
 export function failuresOfTwin(scenario: Scenario, first: number): Failure[] {
   const failures: Failure[] = [];
-  for (let seed = first; seed < first + MOST_SEEDS; seed++) {
+  for (let seed = first; seed < first + MAX_SEEDS; seed++) {
     const finding = shrunkFinding(scenario, String(seed), { bug: true });
     if (finding?.repro) failures.push({ result: replay(scenario, finding.repro).result, finding });
     if (failures.length === RUNS) return failures;
   }
-  throw new Error(`too few of ${MOST_SEEDS} searches find the bug of ${scenario.name}`);
+  throw new Error(`too few of ${MAX_SEEDS} searches find the bug of ${scenario.name}`);
 }
 
 /** Returns the run with its trace and its steps. */

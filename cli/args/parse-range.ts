@@ -6,7 +6,7 @@ import { ConfigError } from '../../sim/index.ts';
 
 const AMOUNT = String.raw`(-?\d+(?:\.\d+)?) ?([a-zµ%/]*)`;
 const RANGE = new RegExp(String.raw`^((?:[a-z]+ )*)${AMOUNT}\.\.\1?${AMOUNT}(?::${AMOUNT})?$`);
-const MOST_VALUES = 10_000;
+const MAX_VALUES = 10_000;
 
 /** Units that can be mixed in one range, each as a multiple of the smallest. */
 const FAMILIES: readonly ReadonlyMap<string, number>[] = [
@@ -34,7 +34,7 @@ export function expandRange(text: string, word: string): readonly (number | stri
   if (!(step > 0 && from <= to))
     throw new ConfigError('--grid', word, 'from..to:step with from <= to and a step above 0');
   const count = Math.floor((to - from) / step + 1e-9) + 1;
-  if (!(count <= MOST_VALUES)) throw new ConfigError('--grid', word, `at most ${MOST_VALUES} values`);
+  if (!(count <= MAX_VALUES)) throw new ConfigError('--grid', word, `at most ${MAX_VALUES} values`);
   // Decimal steps such as 0.1 are not exact as doubles, so the rounding error is removed.
   const amounts = Array.from({ length: count }, (_, i) => Number((from + i * step).toPrecision(12)));
   return prefix + unit === '' ? amounts : amounts.map((amount) => `${prefix}${amount}${unit}`);

@@ -20,7 +20,7 @@ export interface CheckedHistory {
 }
 
 /** The maximum number of operations, and of reasons, to print. The JSON output has all of them. */
-const MOST_SHOWN = 40;
+const MAX_SHOWN = 40;
 
 const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
 
@@ -75,8 +75,8 @@ function witnessRows(witness: Witness, { operations, lines }: RecordedHistory): 
 }
 
 function firstRows(rows: readonly string[], what: string): string[] {
-  const left = rows.length - MOST_SHOWN;
-  return left <= 0 ? [...rows] : [...rows.slice(0, MOST_SHOWN), `… and ${left} more ${what}; use --json to see all`];
+  const left = rows.length - MAX_SHOWN;
+  return left <= 0 ? [...rows] : [...rows.slice(0, MAX_SHOWN), `… and ${left} more ${what}; use --json to see all`];
 }
 
 function describe({ client, f, key, input, output, outcome }: Operation): string {

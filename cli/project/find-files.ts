@@ -14,7 +14,7 @@ export interface Found {
 }
 
 /** Scanning this many folders takes tens of milliseconds, and few projects have more. */
-const MOST_FOLDERS = 1_000;
+const MAX_FOLDERS = 1_000;
 
 /** A folder waiting to be scanned. */
 interface Waiting {
@@ -26,7 +26,7 @@ interface Waiting {
 }
 
 /** Returns the files below `root` that match the globs. A glob that starts with `!` excludes files. */
-export function findFiles(root: string, globs: readonly string[], most = MOST_FOLDERS): Found {
+export function findFiles(root: string, globs: readonly string[], most = MAX_FOLDERS): Found {
   const included = globs.filter((glob) => !glob.startsWith('!')).map(normalise);
   const excluded = globs.filter((glob) => glob.startsWith('!')).map((glob) => normalise(glob.slice(1)));
   const isIncluded = matcherOf(included);

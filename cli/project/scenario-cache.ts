@@ -24,7 +24,7 @@ interface Known extends CachedFile {
 
 /** The tolerance for file system timestamps that lag behind the clock, in milliseconds. */
 const SLACK_MS = 20;
-const MOST_TRIES = 5;
+const MAX_TRIES = 5;
 
 /** The placeholder digest of a file that was modified while it was read. */
 const UNSURE = 'unsure';
@@ -40,7 +40,7 @@ export class ScenarioCache {
     if (known !== undefined && known.failure === undefined && changed.length === 0) return { ...known, changed: [] };
     let fresh = await this.#read(path, known);
     // Retry rather than report errors in a half-written file. A file that keeps changing is eventually used as it is.
-    for (let tries = 1; tries < MOST_TRIES && [...fresh.digests.values()].includes(UNSURE); tries++) {
+    for (let tries = 1; tries < MAX_TRIES && [...fresh.digests.values()].includes(UNSURE); tries++) {
       await new Promise((done) => setTimeout(done, 2 * SLACK_MS));
       fresh = await this.#read(path, known);
     }

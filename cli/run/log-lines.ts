@@ -10,7 +10,7 @@ import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 
 type Wanted = Pick<MaelstromArguments, 'logStderr' | 'logNetSend' | 'logNetRecv'>;
 
-const MOST_ROWS = 1_000_000;
+const MAX_ROWS = 1_000_000;
 const STDERR = 'stderr: ';
 
 /** Runs the scenario with a trace, and describes the requested events. The run that is reported afterwards is identical. */
@@ -18,7 +18,7 @@ export async function logLines(
   { scenario }: LoadedScenario,
   plan: Wanted & { readonly seed: string },
 ): Promise<string[]> {
-  const options = { seed: plan.seed, record: { maxRows: MOST_ROWS } };
+  const options = { seed: plan.seed, record: { maxRows: MAX_ROWS } };
   const { trace } = await inOwnTurn(() => withHostGuard(() => run(scenario, options)));
   if (trace === undefined) return [];
   const reader = new TraceReader(trace);

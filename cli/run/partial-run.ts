@@ -14,8 +14,8 @@ import { startsMessage } from '../../explain/base/message-start.ts';
 
 type Row = readonly [label: string, text: string];
 
-const MOST_LINES = 8;
-const MOST_ROUTES = 20;
+const MAX_LINES = 8;
+const MAX_ROUTES = 20;
 const WIDTH = 300;
 
 interface Followed {
@@ -65,11 +65,11 @@ export function partialLines(): readonly string[] {
     ...operationRows(followed),
     ...problemRows(world, verdicts),
     ...exitsOf({ nodes: world.nodes.map(nodeOutcome) })
-      .slice(0, MOST_LINES)
+      .slice(0, MAX_LINES)
       .map(({ at, node, text }): Row => ['ended', `${node}  at ${instant(at)} with ${text}`]),
     ...(world.output.toJSON()?.lines ?? [])
       .filter(({ text }) => startsMessage(text))
-      .slice(-MOST_LINES)
+      .slice(-MAX_LINES)
       .map(({ at, node, stream, text }): Row => [stream, `${instant(at).padStart(12)}  ${node}  ${untabbed(text)}`]),
   ];
   // Secrets are masked before lines are clipped, because a part of one would not be recognised.
@@ -88,7 +88,7 @@ function operationRows({ world, dropped }: Followed): Row[] {
   const ok = history.isDropped ? dropped.ok : kept.filter(({ outcome }) => outcome === 'ok').length;
   const loads = (sessionsIn(world).sessions ?? []).map(({ load, routes }): Row => {
     const names = routes.filter(({ succeeded }) => succeeded > 0).map(({ route }) => route);
-    const listed = [...names.slice(0, MOST_ROUTES), ...(names.length > MOST_ROUTES ? ['…'] : [])].join(', ');
+    const listed = [...names.slice(0, MAX_ROUTES), ...(names.length > MAX_ROUTES ? ['…'] : [])].join(', ');
     const reached = `${load}: ${names.length} of ${counted(routes.length, 'operation')} succeeded`;
     return ['so far', names.length === 0 ? reached : `${reached}: ${listed}`];
   });

@@ -104,7 +104,7 @@ const MYSQL: Preset = {
   source: 'https://dev.mysql.com/doc/refman/8.4/en/server-system-variables.html',
   values: [
     { field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' },
-    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_source_timeout', isSince08: true },
+    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_source_timeout', isAbsentFromOldRepros: true },
   ],
   differences: [
     'Reads see a commit while it waits for a `semi-sync` replica, as with the wait point AFTER_COMMIT.',
@@ -120,7 +120,7 @@ const MARIADB: Preset = {
   source: 'https://mariadb.com/docs/server/server-management/variables-and-modes/server-system-variables',
   values: [
     { field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' },
-    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_master_timeout', isSince08: true },
+    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_master_timeout', isAbsentFromOldRepros: true },
   ],
   differences: [
     NO_SYNC_MODE,

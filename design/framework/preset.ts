@@ -15,7 +15,7 @@ export interface PresetValue {
   /** The value applies only to a component that switches this field on. */
   readonly when?: Field;
   /** Set if the repros of release 0.7.0 run without it. */
-  readonly isSince08?: true;
+  readonly isAbsentFromOldRepros?: true;
 }
 
 export interface Preset {
@@ -39,7 +39,9 @@ export function defaultsFor({ values }: Preset, component: ComponentDesign): Val
   const applied = values
     .filter(({ unless }) => unless === undefined || !isOn(unless, component))
     .filter(({ when }) => when === undefined || isOn(when, component))
-    .filter(({ isSince08 }) => isSince08 !== true || isBuiltWith(component, 'laterPresetSettings'));
+    .filter(
+      ({ isAbsentFromOldRepros }) => isAbsentFromOldRepros !== true || isBuiltWith(component, 'laterPresetSettings'),
+    );
   return Object.fromEntries(
     applied.map(({ field, text }) => [field.key, field.keywords?.[text] ?? field.type.parse(text)]),
   );

@@ -6,7 +6,7 @@ import { paramName } from '../language/field-address.ts';
 import { withParams } from '../language/overrides.ts';
 import { typedComponents } from '../language/topology.ts';
 import { problemsWithParams, warningsWithParams } from '../validation/validate.ts';
-import { isNodeOf, type Figures } from './figures.ts';
+import { isNodeOf, type TrialMetrics } from './trial-metrics.ts';
 import { optionsFor, variantsOf, type Option } from './options.ts';
 import { decidedFields, type DecidedField } from './owners.ts';
 import { Diagnosis, STANDING } from './standing.ts';
@@ -39,21 +39,21 @@ function distancesFrom(design: Design, suspects: readonly string[]): (name: stri
   return (name) => (found.size === 0 ? 0 : Math.min(FAR, found.get(name) ?? FAR));
 }
 
-/** Returns the candidates for a design that has failed with `params`, which `figures` describe. */
-export function candidatesOf(design: Design, params: Values, figures: Figures): readonly Candidate[] {
+/** Returns the candidates for a design that has failed with `params`, which `metrics` describe. */
+export function candidatesOf(design: Design, params: Values, metrics: TrialMetrics): readonly Candidate[] {
   const effective = withParams(design, params);
-  const distanceOf = distancesFrom(effective, figures.suspects);
-  const topics = figures.verdicts
+  const distanceOf = distancesFrom(effective, metrics.suspects);
+  const topics = metrics.verdicts
     .filter(({ status }) => status !== 'held')
     .map(({ kind }) => (kind === 'slo' ? 'load' : 'data'));
-  const diagnosis = new Diagnosis(effective, figures);
+  const diagnosis = new Diagnosis(effective, metrics);
   const all = decidedFields(effective).flatMap((decided) => {
     const { address, decision, isWritten } = decided;
     const param = paramName(design, address);
     const isOnTopic = decision.topic === 'both' || topics.includes(decision.topic);
     const symptom = diagnosis.symptomFor(decided);
     const distance = Math.min(distanceOf(address.part), distanceOf(address.to ?? address.part));
-    const options = optionsFor(decided, figures);
+    const options = optionsFor(decided, metrics);
     const variants = variantsOf(design, decided, options);
     return [...variants, ...options]
       .filter((one) => !diagnosis.hidesHang(decided, one))

@@ -9,7 +9,7 @@ import type { Change, ChangeResult, Price, Remedies, Remedy } from '../../sim/in
 import type { Design } from '../core/design.ts';
 import { machinesOf } from '../machines.ts';
 import { candidatesOf, validatorOf, type Candidate } from './candidates.ts';
-import { hasSideEffects, holdsAll, type Figures, type Trial } from './figures.ts';
+import { hasSideEffects, holdsAll, type TrialMetrics, type Trial } from './trial-metrics.ts';
 import { caveatsOf, fragileStanding, isLargerNumber, isSafeguard } from './limits.ts';
 import { STANDING } from './standing.ts';
 import { longestFaultOf, longRunOf, withFaultsVaried } from './variations.ts';
@@ -19,7 +19,7 @@ export interface Batch {
   readonly soFar: Remedies;
 }
 
-type Steps<T> = Generator<Batch, T, readonly (Figures | undefined)[]>;
+type Steps<T> = Generator<Batch, T, readonly (TrialMetrics | undefined)[]>;
 
 const WANTED = 3;
 /** The changes in one round. After `ENOUGH` changes, one remedy ends the search, and a round later a fragile one. */
@@ -28,15 +28,15 @@ const ENOUGH = 40;
 const MOST = 120;
 /** The other seeds on which a change must hold, and the most that are tried to find some on which the design fails. */
 const SEEDS = 3;
-const MOST_SEEDS = 9;
+const MAX_SEEDS = 9;
 /** Each other seed also moves the faults by this much more, so that they meet other phases of the timers. */
 const SHIFT = ms(137);
 const STRETCH = 3;
-const MOST_STRETCH = 16;
+const MAX_STRETCH = 16;
 
 interface Screened {
   readonly candidate: Candidate;
-  readonly figures: Figures;
+  readonly metrics: TrialMetrics;
 }
 
 interface Found {
@@ -55,7 +55,7 @@ export const findRemedies = (design: Design, failed: Trial): Steps<Remedies> => 
 class RemedySearch {
   readonly #design: Design;
   readonly #base: Trial;
-  #before: Figures | undefined;
+  #before: TrialMetrics | undefined;
   /** The variations with other seeds. In the first `#failingSeeds`, the unchanged design fails. */
   #seeds: readonly Trial[] | undefined;
   #failingSeeds = 0;
@@ -85,7 +85,7 @@ class RemedySearch {
         if (!this.#isCovered(next) && isValid(next)) round.push(next);
       }
       for (const one of yield* this.#screen(round, before))
-        if (this.#canBeShown(one.candidate) && !this.#isCovered(one.candidate) && !this.#ideas.has(one.figures.digest))
+        if (this.#canBeShown(one.candidate) && !this.#isCovered(one.candidate) && !this.#ideas.has(one.metrics.digest))
           yield* this.#confirm(one, before);
     }
     return this.#report(this.#confirmed.length === 0 ? [...this.#fragile.values()] : this.#worthShowing());
@@ -119,10 +119,10 @@ class RemedySearch {
     return this.#ideas.has(ideaOf(candidate));
   }
 
-  *#measure(trials: readonly Trial[]): Steps<readonly (Figures | undefined)[]> {
-    const figures = yield { trials, soFar: this.#report() };
+  *#measure(trials: readonly Trial[]): Steps<readonly (TrialMetrics | undefined)[]> {
+    const metrics = yield { trials, soFar: this.#report() };
     this.#runs += trials.length;
-    return figures;
+    return metrics;
   }
 
   /** `size` is the length of the run, as a multiple of the original. */
@@ -132,13 +132,13 @@ class RemedySearch {
   }
 
   /** Returns the candidates under which the checks hold on the failing seed, the best first. */
-  *#screen(round: readonly Candidate[], before: Figures): Steps<readonly Screened[]> {
+  *#screen(round: readonly Candidate[], before: TrialMetrics): Steps<readonly Screened[]> {
     const all = yield* this.#measure(round.map((one) => this.#with(this.#base, one)));
     const passed = round.flatMap((candidate, i) => {
-      const figures = all[i];
-      const result = resultOf(figures, before);
+      const metrics = all[i];
+      const result = resultOf(metrics, before);
       this.#results.set(candidate, result);
-      return figures !== undefined && result === 'held' ? { candidate, figures } : [];
+      return metrics !== undefined && result === 'held' ? { candidate, metrics } : [];
     });
     return passed.toSorted(
       (a, b) =>
@@ -148,32 +148,32 @@ class RemedySearch {
   }
 
   /** Among changes of one standing, prefers few errors, low latency and cost, and then the most promising. */
-  #rankOf({ candidate, figures }: Screened, failed: Figures): Omit<Found, 'remedy'> {
+  #rankOf({ candidate, metrics }: Screened, failed: TrialMetrics): Omit<Found, 'remedy'> {
     const before = this.#priceOf(failed);
-    const after = this.#priceOf(figures, candidate);
+    const after = this.#priceOf(metrics, candidate);
     const slowdown = (after.p99Us - before.p99Us) / (after.p99Us + before.p99Us + ms(20));
     const price = 10 * after.errorRate + 0.6 * slowdown + 2 * (after.cost / (before.cost || 1) - 1);
     return { standing: candidate.standing, penalty: price + 0.2 * candidate.priority };
   }
 
   /** A change that merely alters the random choices passes on a seed on which the design passes anyway. */
-  *#otherSeeds(before: Figures): Steps<readonly Trial[]> {
+  *#otherSeeds(before: TrialMetrics): Steps<readonly Trial[]> {
     const failing: Trial[] = [];
     const passing: Trial[] = [];
-    for (let first = 1; first <= MOST_SEEDS && failing.length < SEEDS; first += SEEDS) {
+    for (let first = 1; first <= MAX_SEEDS && failing.length < SEEDS; first += SEEDS) {
       const trials = Array.from({ length: SEEDS }, (_, i) => {
         const trial = { ...this.#base, seed: `remedy-${first + i}` };
         return withFaultsVaried(this.#design, trial, (first + i) * SHIFT);
       });
-      for (const [i, figures] of (yield* this.#measure(trials)).entries())
-        if (figures !== undefined) (holdsAll(figures, before) ? passing : failing).push(trials[i] as Trial);
+      for (const [i, metrics] of (yield* this.#measure(trials)).entries())
+        if (metrics !== undefined) (holdsAll(metrics, before) ? passing : failing).push(trials[i] as Trial);
     }
     this.#failingSeeds = failing.length;
     return [...failing, ...passing].slice(0, SEEDS);
   }
 
   /** Returns whether the checks hold in all of these trials. */
-  *#holdIn(trials: readonly Trial[], before: Figures): Steps<boolean> {
+  *#holdIn(trials: readonly Trial[], before: TrialMetrics): Steps<boolean> {
     if (trials.length === 0) return true;
     return (yield* this.#measure(trials)).every((one) => one !== undefined && holdsAll(one, before));
   }
@@ -185,15 +185,15 @@ class RemedySearch {
   }
 
   /** Returns the factor for the faults at which a change fails. A larger number also meets faults that have grown as much. */
-  *#breakingFactor(candidate: Candidate, before: Figures): Steps<number | undefined> {
-    const growth = isLargerNumber(candidate) ? Math.min(MOST_STRETCH, Math.round(candidate.factor ?? 1)) : 1;
+  *#breakingFactor(candidate: Candidate, before: TrialMetrics): Steps<number | undefined> {
+    const growth = isLargerNumber(candidate) ? Math.min(MAX_STRETCH, Math.round(candidate.factor ?? 1)) : 1;
     for (const factor of new Set([STRETCH, Math.max(STRETCH, growth)]))
       if (!(yield* this.#holdIn(this.#stretched(candidate, factor), before))) return factor;
     return undefined;
   }
 
-  *#confirm(screened: Screened, before: Figures): Steps<void> {
-    const { candidate, figures } = screened;
+  *#confirm(screened: Screened, before: TrialMetrics): Steps<void> {
+    const { candidate, metrics } = screened;
     const { param, value, kind, givesUp } = candidate;
     this.#results.set(candidate, 'not confirmed');
     this.#seeds ??= yield* this.#otherSeeds(before);
@@ -206,14 +206,14 @@ class RemedySearch {
     const breakingFactor = yield* this.#breakingFactor(candidate, before);
     const faultUs = longestFaultOf(this.#design, this.#base);
     const limits = { holdsIfMilder, breakingFactor, faultUs, isReproduced: this.#failingSeeds > 0, long };
-    const after = this.#priceOf(figures, candidate);
+    const after = this.#priceOf(metrics, candidate);
     const remedy = { param, value, kind, givesUp, after, ...caveatsOf(candidate, limits) };
     const { standing, penalty } = this.#rankOf(screened, before);
     const idea = ideaOf(candidate);
     if (holdsIfMilder && breakingFactor === undefined) {
       this.#results.set(candidate, 'held');
       this.#confirmed.push({ remedy, standing, penalty });
-      this.#ideas.add(idea).add(figures.digest);
+      this.#ideas.add(idea).add(metrics.digest);
       return;
     }
     const fragile = {
@@ -226,7 +226,7 @@ class RemedySearch {
     if (rival === undefined || byRank(fragile, rival) < 0) this.#fragile.set(idea, fragile);
   }
 
-  #priceOf({ completed, errorRate, p99Us, work }: Figures, change?: Change): Price {
+  #priceOf({ completed, errorRate, p99Us, work }: TrialMetrics, change?: Change): Price {
     const machines = machinesOf(this.#design, change ? this.#with(this.#base, change).params : this.#base.params);
     const instances = sum(machines.map(({ nodes }) => nodes.length));
     return { completed, errorRate, p99Us, workDone: work.done, instances, cost: sum(machines.map(({ cost }) => cost)) };
@@ -262,7 +262,7 @@ function ideaOf({ kind, decided: { address, field, decision } }: Candidate): str
 
 const isDesignChange = ({ standing }: Found): boolean => standing < STANDING.capacity;
 
-function resultOf(after: Figures | undefined, before: Figures): ChangeResult {
+function resultOf(after: TrialMetrics | undefined, before: TrialMetrics): ChangeResult {
   if (after?.digest === before.digest) return 'no effect';
   if (after === undefined || !holdsAll(after, before)) return 'failed';
   return hasSideEffects(after, before) ? 'side effects' : 'held';

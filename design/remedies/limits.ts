@@ -2,7 +2,7 @@
 import { durationText, type Micros } from '../../sim/index.ts';
 import type { Remedy } from '../../sim/internal.ts';
 import type { Candidate } from './candidates.ts';
-import type { Figures } from './figures.ts';
+import type { TrialMetrics } from './trial-metrics.ts';
 import { STANDING } from './standing.ts';
 import type { LongRun } from './variations.ts';
 
@@ -20,7 +20,7 @@ export interface Limits {
 export const isLargerNumber = ({ kind, move }: Candidate): boolean => kind === 'tuned' && move === 'loosen';
 
 /** A mechanism against hangs or overload is useful within its limits. A change that only wins a race is not. */
-export const isSafeguard = ({ standing, decided }: Candidate, { verdicts }: Figures): boolean =>
+export const isSafeguard = ({ standing, decided }: Candidate, { verdicts }: TrialMetrics): boolean =>
   standing <= STANDING.mitigation &&
   decided.decision.answers !== undefined &&
   verdicts.every(({ kind, status }) => status === 'held' || kind === 'slo');
@@ -40,7 +40,7 @@ export function caveatsOf(candidate: Candidate, limits: Limits): Pick<Remedy, 'c
 }
 
 /** Returns the standing of a change that fails under milder or harsher faults. Only a safeguard stays ahead of `slack`. */
-export function fragileStanding(candidate: Candidate, { holdsIfMilder }: Limits, before: Figures): number {
+export function fragileStanding(candidate: Candidate, { holdsIfMilder }: Limits, before: TrialMetrics): number {
   if (isLargerNumber(candidate)) return STANDING.outlasting;
   if (!isSafeguard(candidate, before)) return Math.max(candidate.standing, STANDING.slack);
   const behindMitigations = (STANDING.mitigation + STANDING.slack) / 2;

@@ -8,7 +8,7 @@ import { FOREVER } from '../core/special-values.ts';
 import { timeText } from '../core/uncertainty.ts';
 import { pathOf } from '../language/field-address.ts';
 import { scaleOf } from '../language/field-scale.ts';
-import { isNodeOf, type Figures } from './figures.ts';
+import { isNodeOf, type TrialMetrics } from './trial-metrics.ts';
 import type { DecidedField } from './owners.ts';
 
 export interface Option extends Omit<Change, 'param'> {
@@ -38,7 +38,7 @@ const MEBIBYTE = 2 ** 20;
 const SHORTEST_TIMEOUT = ms(50);
 
 /** Returns the number for a field that has none. */
-function startOf({ address, decision }: DecidedField, { calm, p99Us, rates }: Figures): number | undefined {
+function startOf({ address, decision }: DecidedField, { calm, p99Us, rates }: TrialMetrics): number | undefined {
   const { start, isTimeout } = decision;
   const latency = calm.p99Us || p99Us;
   if (isTimeout) return Math.max(SHORTEST_TIMEOUT, 2 * latency);
@@ -63,9 +63,9 @@ function quantityOf({
   return scale && { now: hasOwnUnit ? scale.start : now, textOf: (amount) => String(scale.valueAt(rounded(amount))) };
 }
 
-function numbersFor(decided: DecidedField, figures: Figures): readonly Option[] {
+function numbersFor(decided: DecidedField, metrics: TrialMetrics): readonly Option[] {
   const { less, effect, addsLoad, isTimeout, least = 0 } = decided.decision;
-  const more = addsLoad && figures.overloaded.length > 0 ? undefined : decided.decision.more;
+  const more = addsLoad && metrics.overloaded.length > 0 ? undefined : decided.decision.more;
   const kind = effect === 'capacity' ? effect : 'tuned';
   const quantity = quantityOf(decided);
   if (quantity === undefined) return [];
@@ -74,7 +74,7 @@ function numbersFor(decided: DecidedField, figures: Figures): readonly Option[] 
     givesUp === undefined || Math.round(amount) < least
       ? []
       : [{ value: textOf(amount), kind, givesUp, move, priority, ...(from > 0 && { factor: amount / from }) } as const];
-  const start = startOf(decided, figures);
+  const start = startOf(decided, metrics);
   // A count that starts from 0 gives up what a larger one does, and a new limit what a smaller one does.
   const isFromZero = decided.value === 0 || addsLoad === true || less === undefined;
   const givesUp = isFromZero ? more : less;
@@ -97,7 +97,7 @@ function numbersFor(decided: DecidedField, figures: Figures): readonly Option[] 
   return [...first, ...steps];
 }
 
-export function optionsFor(decided: DecidedField, figures: Figures): readonly Option[] {
+export function optionsFor(decided: DecidedField, metrics: TrialMetrics): readonly Option[] {
   const { values, effect } = decided.decision;
   const replicas = (decided.value as { readonly count?: number } | undefined)?.count ?? 1;
   const named = Object.entries({ ...values, ...decided.choices }).map(([value, givesUp], i): Option => ({
@@ -111,7 +111,7 @@ export function optionsFor(decided: DecidedField, figures: Figures): readonly Op
   const isNew = ({ value }: Option): boolean =>
     JSON.stringify(decided.field.type.parse(value)) !== JSON.stringify(decided.value ?? null) &&
     (decided.isWritten || !['none', 'default'].includes(value));
-  return [...named, ...numbersFor(decided, figures)].filter(isNew);
+  return [...named, ...numbersFor(decided, metrics)].filter(isNew);
 }
 
 /** Returns the other values that the file lists for a field, unless they remove it. They are tried first. */

@@ -4,7 +4,7 @@ import { FOREVER } from '../core/special-values.ts';
 import type { Component } from '../framework/component-type.ts';
 import { typedComponents } from '../language/topology.ts';
 import type { Symptom } from './decision.ts';
-import { isNodeOf, type Figures } from './figures.ts';
+import { isNodeOf, type TrialMetrics } from './trial-metrics.ts';
 import type { Option } from './options.ts';
 import { decidedFields, type DecidedField } from './owners.ts';
 
@@ -36,13 +36,13 @@ export const STANDING = {
 /** The symptoms of a failed run, by the fields that they concern. */
 export class Diagnosis {
   readonly #components: ReadonlyMap<string, Component>;
-  readonly #figures: Figures;
+  readonly #metrics: TrialMetrics;
   /** The components that wait for a dependency without a timeout. */
   readonly #unbounded: ReadonlySet<string>;
 
-  constructor(design: Design, figures: Figures) {
+  constructor(design: Design, metrics: TrialMetrics) {
     this.#components = new Map(typedComponents(design).map((one) => [one.name, one]));
-    this.#figures = figures;
+    this.#metrics = metrics;
     const missing = decidedFields(design).filter(
       ({ decision, value }) => decision.isTimeout && Number(value) >= FOREVER,
     );
@@ -67,7 +67,7 @@ export class Diagnosis {
   }
 
   #has(decided: DecidedField, symptom: Symptom): boolean {
-    const { failing, slowed, overloaded } = this.#figures;
+    const { failing, slowed, overloaded } = this.#metrics;
     const targets = this.#targetsOf(decided);
     const isAmong = (nodes: readonly string[], names = targets): boolean =>
       names.some((name) => nodes.some((node) => isNodeOf(node, name)));
@@ -105,7 +105,7 @@ export class Diagnosis {
 
   /** Returns whether the instances that a fault has left are too few for the load. */
   #lacksRedundancy(decided: DecidedField): boolean {
-    const { failing, overloaded } = this.#figures;
+    const { failing, overloaded } = this.#metrics;
     return (
       decided.field.name === 'instances' &&
       [failing, overloaded].every((nodes) => nodes.some((node) => isNodeOf(node, decided.address.part)))
@@ -124,7 +124,7 @@ export class Diagnosis {
     if (kind === 'capacity' && this.#lacksRedundancy(decided)) return STANDING.tightened;
     if (kind === 'capacity' || kind === 'contract') return STANDING[kind];
     if (move === 'loosen' && answers === undefined) return STANDING.slack;
-    if (move === 'loosen') return this.#figures.overloaded.length > 0 ? STANDING.queueing : STANDING.patience;
+    if (move === 'loosen') return this.#metrics.overloaded.length > 0 ? STANDING.queueing : STANDING.patience;
     if (isTimeout && move === 'add' && this.#lacksTimeout(decided)) return STANDING.missingTimeout;
     if (answers === undefined) return move === 'add' ? STANDING.safeguard : STANDING.mitigation;
     const symptom = this.symptomFor(decided);

@@ -3,7 +3,7 @@ import type { Fault, Micros } from '../../sim/index.ts';
 import type { Design, Values } from '../core/design.ts';
 import { FOREVER } from '../core/special-values.ts';
 import { withParams } from '../language/overrides.ts';
-import { SLOWDOWNS, type Trial } from './figures.ts';
+import { SLOWDOWNS, type Trial } from './trial-metrics.ts';
 import { decidedFields } from './owners.ts';
 
 /** The times and the strength of a fault, in a design or in a schedule. */

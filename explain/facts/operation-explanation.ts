@@ -57,8 +57,8 @@ const WORDS: OperationExplanation['words'] = {
   beside: 'concurrent',
 };
 
-const MOST_BARS = 24;
-const MOST_STORIES = 3;
+const MAX_BARS = 24;
+const MAX_STORIES = 3;
 
 /** Returns an explanation for each violated check that involves operations, starting with the leading verdict. */
 export const explainOperations = memoize((result: RunResult): readonly OperationExplanation[] => {
@@ -67,7 +67,7 @@ export const explainOperations = memoize((result: RunResult): readonly Operation
     (one) => one !== leading && one.status === 'violated' && one.kind === 'history',
   );
   const verdicts = leading === undefined ? others : [leading, ...others];
-  return verdicts.flatMap((verdict) => storyOf(result, verdict) ?? []).slice(0, MOST_STORIES);
+  return verdicts.flatMap((verdict) => storyOf(result, verdict) ?? []).slice(0, MAX_STORIES);
 });
 
 function storyOf(result: RunResult, verdict: Verdict): OperationExplanation | undefined {
@@ -96,11 +96,11 @@ function explainedStory(
   const { order = [], operations: legal = 0 } = witness.explained ?? {};
   const points = pointsOf(order, operations);
   const certain = certainty(witness);
-  const evidence = named.filter((op) => op !== culprit).slice(1 - MOST_BARS);
+  const evidence = named.filter((op) => op !== culprit).slice(1 - MAX_BARS);
   const reported = new Set(named);
   // Fill the remaining space with the valid operations closest to the violation.
   const others = order.map((id) => operations[id] as Operation).filter((op) => !reported.has(op));
-  const shown = others.slice(Math.min(others.length, Math.max(0, others.length - MOST_BARS + named.length)));
+  const shown = others.slice(Math.min(others.length, Math.max(0, others.length - MAX_BARS + named.length)));
   const bar = (op: Operation, standing: OperationRole): ExplainedOperation => {
     const place = order.indexOf(op.id);
     const placed = place < 0 ? {} : { place, point: points[place] as Micros };
@@ -161,8 +161,8 @@ function indefiniteLines({ facts }: Witness): [string, string][] {
 function limitStory(verdict: Verdict, witness: Witness, named: readonly Operation[]): OperationExplanation {
   const { allowed, from, to } = witness.facts as { allowed: number; from?: number; to?: number };
   const first = named[allowed];
-  const start = Math.max(0, allowed - MOST_BARS / 2);
-  const bars = named.slice(start, start + MOST_BARS).map((op, i): ExplainedOperation => ({
+  const start = Math.max(0, allowed - MAX_BARS / 2);
+  const bars = named.slice(start, start + MAX_BARS).map((op, i): ExplainedOperation => ({
     op,
     standing: start + i < allowed ? 'legal' : op === first ? 'illegal' : 'evidence',
     certain: true,
@@ -192,7 +192,7 @@ function namedStory(
   culprit: Operation | undefined,
 ): OperationExplanation {
   const certain = certainty(witness);
-  const bars = named.slice(-MOST_BARS).map((op): ExplainedOperation => ({
+  const bars = named.slice(-MAX_BARS).map((op): ExplainedOperation => ({
     op,
     standing: op === culprit ? 'illegal' : 'evidence',
     certain: certain(op),
@@ -205,7 +205,7 @@ function lossStory(result: RunResult, verdict: Verdict, witness: Witness, lost: 
   // In a Maelstrom test, the witness also has the reads that show the loss.
   const isLost = ({ id }: Operation): boolean => id === lost.operation || !isMaelstromRun(result);
   const bars = witnessOperations(verdict, result.operations)
-    .slice(0, MOST_BARS)
+    .slice(0, MAX_BARS)
     .map((op): ExplainedOperation => ({ op, standing: isLost(op) ? 'illegal' : 'evidence', certain: true }));
   const loss = lossesOf(result).get(verdict);
   const lines = [
@@ -235,7 +235,7 @@ function aroundStory({ operations }: RunResult, verdict: Verdict, witness: Witne
   const own = operations.filter(concerns);
   const near = (own.length > 0 ? own : operations)
     .toSorted((a, b) => distance(a) - distance(b) || a.id - b.id)
-    .slice(0, Math.floor(MOST_BARS / 2));
+    .slice(0, Math.floor(MAX_BARS / 2));
   if (near.length === 0) return undefined;
   const bars = near.map((op): ExplainedOperation => ({ op, standing: 'beside', certain: op.outcome === 'ok' }));
   return story(verdict, witness, bars, 0, [

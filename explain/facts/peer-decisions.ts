@@ -16,8 +16,8 @@ interface Decision {
   readonly repeats: readonly number[];
 }
 
-const MOST_KINDS = 2;
-const MOST_OF_A_KIND = 3;
+const MAX_KINDS = 2;
+const MAX_OF_A_KIND = 3;
 
 /** Returns whether a row is the note of a built-in component that names another node. */
 export function isPeerDecision(events: TraceEvents, row: number): boolean {
@@ -33,8 +33,8 @@ export function peerDecisions(events: TraceEvents, since: Micros): readonly Deci
   const kinds = groupBy(notes, ({ label }) =>
     label.replaceAll(/\S+/g, (word) => (ids.has(word) || /\d/.test(word) ? '_' : word)),
   );
-  return [...kinds.values()].slice(0, MOST_KINDS).flatMap((alike) => {
-    const labels = [...new Set(alike.map(({ label }) => label))].slice(0, MOST_OF_A_KIND);
+  return [...kinds.values()].slice(0, MAX_KINDS).flatMap((alike) => {
+    const labels = [...new Set(alike.map(({ label }) => label))].slice(0, MAX_OF_A_KIND);
     const groups = groupBy(alike, ({ label }) => (labels.includes(label) ? label : labels.at(-1)));
     return [...groups.values()].map((group) => {
       const [event = 0, ...repeats] = new Set(group.map(({ row }) => events.eventOf[row] as number));

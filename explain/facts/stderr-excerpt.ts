@@ -3,7 +3,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import type { PrintedLine } from '../../sim/world/output.ts';
 import { headline } from './headline.ts';
 
-const MOST_LINES = 5;
+const MAX_LINES = 5;
 const NODE_TRACE = /^\s*(at .*)?$/;
 const GO_TRACE = /^(goroutine \d+ .*\]:|runtime stack:|\[signal .*\]|\.\.\..* frames elided\.\.\.)$/;
 /** The second line of a frame in a Go stack trace. The first names the function. */
@@ -25,6 +25,6 @@ export function stderrExcerpt(result: RunResult): readonly PrintedLine[] {
   const lines = errorLinesIn(result);
   const until = headline(result).at ?? result.engine.reached;
   const end = Math.min(lines.length, lines.findLastIndex(({ at }) => at <= until) + 2);
-  const start = Math.max(0, end - MOST_LINES);
-  return lines.slice(start, start + MOST_LINES);
+  const start = Math.max(0, end - MAX_LINES);
+  return lines.slice(start, start + MAX_LINES);
 }

@@ -18,9 +18,9 @@ export type SourceReader = (location: string) => SourceFile | undefined;
 const CONTEXT_LINES = 2;
 const LONGEST_LINE = 200;
 /** An HTML report has the lines of this many changes of state, and of as many other rows. */
-const MOST_ROWS = 1_000;
+const MAX_ROWS = 1_000;
 /** The total length of the files in an HTML report. */
-const MOST_CHARACTERS = 400_000;
+const MAX_CHARACTERS = 400_000;
 
 const locationOf = ({ path, location, file }: Frame): string =>
   path ?? (location.startsWith('file:') ? location : file);
@@ -108,7 +108,7 @@ function rowsToLocate(trace: TraceData, steps: readonly Step[]): number[] {
   const until = steps.find(({ kind }) => kind === 'violation')?.at ?? Infinity;
   for (let row = countAtMost(trace.at, until); row > 0; row--) {
     const rows = trace.changes?.[row] === undefined ? others : changes;
-    if (rows.length < MOST_ROWS && isHandled(row)) rows.push(row);
+    if (rows.length < MAX_ROWS && isHandled(row)) rows.push(row);
   }
   const rows = new Set([
     ...steps.flatMap(({ row, lastRow = row }) => [row, lastRow]).filter(isHandled),
@@ -129,7 +129,7 @@ export function sourcesOf(result: RunResult, scenario: Scenario, read: SourceRea
   const files: SourceFile[] = [];
   const indices = new Map<string, number>();
   const add = (file: SourceFile | undefined): number =>
-    file !== undefined && files.reduce((sum, { text }) => sum + text.length, file.text.length) <= MOST_CHARACTERS
+    file !== undefined && files.reduce((sum, { text }) => sum + text.length, file.text.length) <= MAX_CHARACTERS
       ? files.push(file) - 1
       : -1;
   const placeOf = (frame: Frame | undefined): SourcePlace | undefined => {

@@ -12,7 +12,7 @@ const SALTS = [1, 2, 3, 4, 5, 6];
 /** A probe takes about this many runs, because half of the probes end at their first or second run. */
 const RUNS_PER_PROBE = 3;
 /** Each round confirms its point with six new salts. If one of those runs passes, the next round bisects the rest. */
-const MOST_ROUNDS = 2;
+const MAX_ROUNDS = 2;
 
 /** The futures keep the faults, so a point before a needed one says nothing. Neither does an instant with several events. */
 function isMeasured({ faults }: RunResult, trace: TraceData, at: Micros, failedAt: Micros): boolean {
@@ -49,7 +49,7 @@ export function pointOfNoReturn(
   const isInevitable = (index: number): boolean => salts.every((salt) => fails(index, salt));
   if (isInevitable(0)) return undefined;
   const last = times.length - 1;
-  for (let low = 0, round = 1; round <= MOST_ROUNDS; round++) {
+  for (let low = 0, round = 1; round <= MAX_ROUNDS; round++) {
     let high = last;
     while (high - low > 1) {
       const middle = (low + high) >> 1;

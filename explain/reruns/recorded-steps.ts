@@ -10,13 +10,13 @@ import { recordingOf } from './repeat-run.ts';
 import { rerun } from './rerun.ts';
 
 /** A longer run is repeated only for an HTML report. */
-const MOST_EVENTS = 2_000_000;
+const MAX_EVENTS = 2_000_000;
 
 /** The events that bisection may repeat for a single run, and for a finding whose shrinking took less. */
 const BISECTION_EVENTS = { run: 400_000, finding: 20_000 } as const;
 
 /** The calls of programs are explained by the evidence. */
-const isRepeatable = (result: RunResult): boolean => !hasPrograms(result) && result.engine.events <= MOST_EVENTS;
+const isRepeatable = (result: RunResult): boolean => !hasPrograms(result) && result.engine.events <= MAX_EVENTS;
 
 /** Returns whether a result of `withSteps` lacks its steps because the repetition failed or differed. */
 export const lacksSteps = (result: RunResult): boolean =>

@@ -19,10 +19,10 @@ import { orAborted } from '../../sim/run/aborted-run.ts';
 export const WHOLE_RUN_EVENTS = 250_000;
 const WINDOW_EVENTS = 100_000;
 /** The maximum number of trace rows. An event takes two or three. */
-const MOST_ROWS = 800_000;
+const MAX_ROWS = 800_000;
 
 /** Records the whole run. */
-export const WHOLE: TraceOptions = { maxRows: MOST_ROWS };
+export const WHOLE: TraceOptions = { maxRows: MAX_ROWS };
 
 /** Records the durations of calls, for the dashboard. */
 export const TIMED = { latency: true } as const;
@@ -31,7 +31,7 @@ export const TIMED = { latency: true } as const;
 export function recordingOf(result: RunResult): TraceOptions {
   if (result.engine.events <= WHOLE_RUN_EVENTS) return WHOLE;
   const span = Math.max(s(1), Math.round((result.engine.reached * WINDOW_EVENTS) / result.engine.events));
-  return { ...chooseRecordingWindow(result, span), maxRows: MOST_ROWS };
+  return { ...chooseRecordingWindow(result, span), maxRows: MAX_ROWS };
 }
 
 const hasPassed = ({ expectation, status }: RunResult): boolean => expectation.met && status !== 'violated';

@@ -11,8 +11,8 @@ import { hasPrograms } from '../base/programs.ts';
 import { rerun, sharedRerun } from './rerun.ts';
 
 /** The budget of all repetitions together. */
-const MOST_RUNS = 8;
-const MOST_EVENTS = 500_000;
+const MAX_RUNS = 8;
+const MAX_EVENTS = 500_000;
 
 /** Removing any fault shifts later events a little. These fractions of the run and of an SLO's miss count as no change. */
 const TIME_SHIFT = 0.01;
@@ -24,7 +24,7 @@ export function withUnneededFaults(result: RunResult, scenario: Scenario): RunRe
   // The choices of a recorded order apply only to the events of that run.
   if (verdict?.status !== 'violated' || result.order !== undefined) return result;
   const { engine, owedFrom = result.healedAt } = result;
-  const runs = Math.min(MOST_RUNS, Math.floor(MOST_EVENTS / engine.events));
+  const runs = Math.min(MAX_RUNS, Math.floor(MAX_EVENTS / engine.events));
   const failedAt = violationTime(verdict, result) ?? engine.reached;
   const effective = result.faults.filter(({ effects }) => effects > 0).toReversed();
   const suspects = effective.length <= runs ? effective : effective.filter(({ at }) => at <= failedAt).slice(0, runs);

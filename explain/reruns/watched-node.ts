@@ -14,7 +14,7 @@ export interface Use {
 }
 
 /** The number of values within a field that are compared to notice a change in place. */
-const MOST_COMPARED = 2_000;
+const MAX_COMPARED = 2_000;
 
 export function currentStack(): Error {
   const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
@@ -27,7 +27,7 @@ export function currentStack(): Error {
 /** Lists the keys and values within a value, breadth first. It calls no getter. */
 function contentsOf(root: unknown): unknown[] {
   const contents = [root];
-  for (let i = 0; i < contents.length && contents.length < MOST_COMPARED; i++) {
+  for (let i = 0; i < contents.length && contents.length < MAX_COMPARED; i++) {
     const value = contents[i];
     if (!isObject(value) || ArrayBuffer.isView(value)) continue;
     if (Array.isArray(value) || value instanceof Set) for (const item of value) contents.push(item);

@@ -14,10 +14,10 @@ import type { Analysis } from './interest.ts';
 import { alone, canShow, type Choice } from './selection.ts';
 import { writes } from './writers.ts';
 
-const MOST_RESTARTS = 2;
-const MOST_DELIVERIES = 2;
-const MOST_SENDERS = 2;
-const MOST_NEW = 3;
+const MAX_RESTARTS = 2;
+const MAX_DELIVERIES = 2;
+const MAX_SENDERS = 2;
+const MAX_NEW = 3;
 
 const acts = ({ events }: Analysis, event: number): boolean =>
   !events.isOnClient(event) &&
@@ -61,9 +61,9 @@ function directEffects(
       if (fault !== undefined && !fault.unneeded && !senders.has(fault.id)) senders.set(fault.id, event);
     }
   return [
-    ...best(analysis, restarts, shown, MOST_RESTARTS),
-    ...best(analysis, deliveries, shown, MOST_DELIVERIES),
-    ...best(analysis, [...senders.values()], shown, MOST_SENDERS),
+    ...best(analysis, restarts, shown, MAX_RESTARTS),
+    ...best(analysis, deliveries, shown, MAX_DELIVERIES),
+    ...best(analysis, [...senders.values()], shown, MAX_SENDERS),
   ];
 }
 
@@ -80,7 +80,7 @@ function newSinceFault(
   if (known.size === 0) return [];
   const later = past.filter((event) => events.at(event) >= faultAt && acts(analysis, event));
   const novel = lastOfEach(later, (event) => frequencies.effectsOf(event).filter((effect) => !known.has(effect)));
-  return best(analysis, novel, shown, MOST_NEW);
+  return best(analysis, novel, shown, MAX_NEW);
 }
 
 /**

@@ -8,7 +8,7 @@ import { notableChanges, type Analysis } from './interest.ts';
 
 /** The width of the values of one line, in characters. */
 const WIDTH = 80;
-const MOST_CHANGES = { custom: 4, library: 2 } as const;
+const MAX_CHANGES = { custom: 4, library: 2 } as const;
 
 export const pathText = (path: StatePath): string =>
   path.map((key, i) => (typeof key === 'number' || key === '' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('') ||
@@ -38,7 +38,7 @@ export function changeLines(analysis: Analysis, event: number): string[] {
   const changes = [...new Set([...notableChanges(analysis, event), ...others])].filter(
     ({ after }) => !phases.includes(after as string),
   );
-  const most = MOST_CHANGES[events.isCustom(event) ? 'custom' : 'library'];
+  const most = MAX_CHANGES[events.isCustom(event) ? 'custom' : 'library'];
   const lines = [...groupBy(changes, ({ path }) => pathText(path)).keys()].flatMap((path, i) => {
     if (i > 2 * most) return path;
     const same = events.changesOf(event).filter((change) => pathText(change.path) === path);

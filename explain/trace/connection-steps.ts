@@ -2,7 +2,7 @@
 import { instant } from '../base/quantity.ts';
 import type { Draft, StepContext } from './context.ts';
 
-const MOST_OF_A_KIND = 2;
+const MAX_OF_A_KIND = 2;
 
 export function connectionSteps({ result, reader, verdict, until }: StepContext): Draft[] {
   const { isFinalState, isConfirmedLater, lost, nodes = [] } = verdict?.witness ?? {};
@@ -12,7 +12,7 @@ export function connectionSteps({ result, reader, verdict, until }: StepContext)
   const few = (steps: readonly Draft[]): Draft[] =>
     [...new Map(steps.map((step) => [step.text, step])).values()]
       .toSorted((a, b) => isCited(b) - isCited(a))
-      .slice(0, MOST_OF_A_KIND);
+      .slice(0, MAX_OF_A_KIND);
   const note = (at: number, node: string, text: string, shownAt = at): Draft => ({
     at,
     kind: 'note',

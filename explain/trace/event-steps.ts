@@ -53,8 +53,8 @@ export interface EventSteps {
   readonly handlers: ReadonlyMap<number, unknown>;
 }
 
-const MOST_VALUES = 4;
-const MOST_CITED = 8;
+const MAX_VALUES = 4;
+const MAX_CITED = 8;
 /** If the causal past has at most this many events that change a state, all of them are shown. */
 const SMALL_PAST = 15;
 
@@ -209,7 +209,7 @@ function focusOf(
   const reads = readsOf(context, events);
   const operations = acknowledged === undefined ? witnessOperations(verdict, result.operations) : [acknowledged];
   // Of many requests that exceed a limit together, the last is no more to blame than the others.
-  const isCollective = !showsOnsets && operations.length > MOST_CITED && verdict?.witness?.edges === undefined;
+  const isCollective = !showsOnsets && operations.length > MAX_CITED && verdict?.witness?.edges === undefined;
   const cited = isCollective ? [] : described.flatMap(({ operation }) => result.operations[operation ?? -1] ?? []);
   // The values of the first slow request say nothing about overload.
   const clues = showsOnsets ? { sentence: '', cited: [] } : { sentence: verdict?.witness?.sentence ?? '', cited };
@@ -302,14 +302,14 @@ function valuesRead({ relevance }: Analysis, reads: readonly StateRead[]): strin
       ? `${pathText(path)} = ${compactValue(value, 0, () => 0)}`
       : `${pathText(path)} has ${counted(size, 'item')}`;
   const values = [...groupBy(known, describe)].flatMap(([text, same]) => {
-    const writers = same.slice(-MOST_VALUES).map(({ node, path }) => relevance.writers.ofElement(node, path));
-    if (same.length > MOST_VALUES) return [{ text: `${text} on ${same.length} nodes`, writer: Infinity }];
+    const writers = same.slice(-MAX_VALUES).map(({ node, path }) => relevance.writers.ofElement(node, path));
+    if (same.length > MAX_VALUES) return [{ text: `${text} on ${same.length} nodes`, writer: Infinity }];
     return same.map(({ node }, i) => ({ text: `${node}.${text}`, writer: writers[i] as number }));
   });
   const latest = values
     .filter(({ writer }) => writer > 0)
     .toReversed()
     .toSorted((a, b) => b.writer - a.writer || 0)
-    .slice(0, MOST_VALUES);
+    .slice(0, MAX_VALUES);
   return values.filter((value) => latest.includes(value)).map(({ text }) => text);
 }

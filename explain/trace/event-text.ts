@@ -19,17 +19,17 @@ const LINE_WIDTH = 96;
 const PAYLOAD_WIDTH = 64;
 const VALUE_WIDTH = 48;
 const LONGEST_PAYLOAD = 4_000;
-const MOST_REPLIES = 5;
-const MOST_SENTENCES = 2;
-const MOST_WRITES = 2;
-const MOST_MESSAGES = 2;
+const MAX_REPLIES = 5;
+const MAX_SENTENCES = 2;
+const MAX_WRITES = 2;
+const MAX_MESSAGES = 2;
 /** Events within this many µs need no times of their own. */
 const AT_ONCE = 10_000;
-const MOST_NAMES = 3;
+const MAX_NAMES = 3;
 
 export const listed = (names: readonly string[]): string =>
-  names.length > MOST_NAMES + 1
-    ? `${names.slice(0, MOST_NAMES).join(', ')} and ${names.length - MOST_NAMES} more`
+  names.length > MAX_NAMES + 1
+    ? `${names.slice(0, MAX_NAMES).join(', ')} and ${names.length - MAX_NAMES} more`
     : names.join(', ');
 
 const withLines = (text: string, changes: readonly string[]): Pick<Draft, 'text' | 'changes'> => ({
@@ -132,7 +132,7 @@ export class EventText {
     const { events, subjects } = this.analysis;
     const all = [...new Set(events.sentencesOf(event))];
     const best = all.reduce((most, sentence) => Math.max(most, subjects.rankOf(sentence)), 0);
-    return all.filter((sentence) => subjects.rankOf(sentence) === best).slice(0, MOST_SENTENCES);
+    return all.filter((sentence) => subjects.rankOf(sentence) === best).slice(0, MAX_SENTENCES);
   }
 
   private lateness(event: number): string {
@@ -177,7 +177,7 @@ export class EventText {
     const { replies, winner, silent, isDivided } = quorum;
     const groups = isDivided ? [...groupBy(replies, (row) => events.payload(row)).values()] : [];
     const lines = groups
-      .filter((rows, i) => i < MOST_REPLIES || rows[0] === winner)
+      .filter((rows, i) => i < MAX_REPLIES || rows[0] === winner)
       .map(
         (rows) =>
           `from ${listed(rows.map((row) => events.peer(row)))}: ${this.payload(rows[0] as number, PAYLOAD_WIDTH)}${rows[0] === winner ? ' (chosen)' : ''}`,
@@ -340,8 +340,8 @@ export class EventText {
   /** The trace may have shortened the record of a long batch. */
   private batchText(row: number, changes: unknown): string {
     if (!Array.isArray(changes) || changes.length === 0) return 'stores a batch of changes';
-    const texts = changes.slice(0, MOST_WRITES).map((change) => this.changeText(row, change));
-    return `atomically ${listed(changes.length > MOST_WRITES ? [...texts, 'makes further changes'] : texts)}`;
+    const texts = changes.slice(0, MAX_WRITES).map((change) => this.changeText(row, change));
+    return `atomically ${listed(changes.length > MAX_WRITES ? [...texts, 'makes further changes'] : texts)}`;
   }
 
   /** Lists a custom actor's writes to its disk, and a model's if it matters that they are not yet durable. */
@@ -352,7 +352,7 @@ export class EventText {
     const risk = rows.every((row) => this.isDurable(row)) ? '' : this.riskOfWrites(event);
     if (!events.isCustom(event))
       return risk === '' ? [] : [`writes ${listed([...new Set(rows.map((row) => events.label(row)))])}${risk}`];
-    const texts = rows.slice(-MOST_WRITES).map((row) => {
+    const texts = rows.slice(-MAX_WRITES).map((row) => {
       const file = events.label(row);
       const { op, key, value, length: kept } = JSON.parse(events.trace.detail[row] ?? '{}') as Record<string, unknown>;
       if (op === 'put' || op === 'delete') return this.changeText(row, { op, key, value });
@@ -363,7 +363,7 @@ export class EventText {
         ? `writes ${file}`
         : `${op === 'write' ? 'writes' : 'appends'} ${valueText(this.analysis, row, value, PAYLOAD_WIDTH)} to ${file}`;
     });
-    const more = rows.length > MOST_WRITES ? ` (the last of ${grouped(rows.length)} writes)` : '';
+    const more = rows.length > MAX_WRITES ? ` (the last of ${grouped(rows.length)} writes)` : '';
     return texts.map((text, i) => text + (i === texts.length - 1 ? more : '') + risk);
   }
 
@@ -419,7 +419,7 @@ export class EventText {
       );
       return [`sends ${what} to ${alike}${others === '' ? '' : `, and other values to ${others}`}`];
     });
-    return texts.slice(0, MOST_MESSAGES);
+    return texts.slice(0, MAX_MESSAGES);
   }
 
   private variation(event: number, repeats: readonly number[]): string {

@@ -26,7 +26,7 @@ const OUTPUTS: ReadonlySet<string> = new Set([
 ]);
 
 /** The phases of a node that changes them more often describe its work, and not its role. */
-const MOST_ROLE_CHANGES = 60;
+const MAX_ROLE_CHANGES = 60;
 
 const RARE_SENTENCE = 12;
 /** Returns a sentence without its names and numbers. */
@@ -281,7 +281,7 @@ export class Events {
   /** Returns true if the row is a change of role, as opposed to one between idle and busy. */
   isRoleChange(row: number): boolean {
     if (this.kind(row) !== 'phase' || this.kind(this.eventOf[row] as number) === 'boot') return false;
-    if (this.phaseRows(this.node(row)).length > MOST_ROLE_CHANGES && this.hasOnlyOrdinaryPhases(this.node(row)))
+    if (this.phaseRows(this.node(row)).length > MAX_ROLE_CHANGES && this.hasOnlyOrdinaryPhases(this.node(row)))
       return false;
     const phase = this.label(row);
     if (this.phaseBefore(row) === undefined) return false;
@@ -291,7 +291,7 @@ export class Events {
     return (
       !this.terms(row).isActivity(phase) &&
       phase !== this.roles.get(this.node(row)) &&
-      this.phaseRows(this.node(row)).length <= MOST_ROLE_CHANGES
+      this.phaseRows(this.node(row)).length <= MAX_ROLE_CHANGES
     );
   }
 

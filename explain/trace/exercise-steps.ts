@@ -6,7 +6,7 @@ import { counted } from '../base/quantity.ts';
 import { headline } from '../facts/headline.ts';
 
 /** A run that has not been shrunk can have hundreds of events. */
-const MOST_MOMENTS = 40;
+const MAX_MOMENTS = 40;
 
 /** The events of one step: a single one, or a start and the end that follows it at once. */
 export type Moment = readonly [ExerciseEvent, ...ExerciseEvent[]];
@@ -42,8 +42,8 @@ export function exerciseMoments(result: RunResult): Selection {
     if (isEnd && follows) moments.at(-1)?.push(event);
     else moments.push([event]);
   }
-  const omitted = verdict?.status === 'violated' ? Math.max(0, moments.length - MOST_MOMENTS) : 0;
-  return { moments: moments.slice(omitted, omitted + MOST_MOMENTS), omitted };
+  const omitted = verdict?.status === 'violated' ? Math.max(0, moments.length - MAX_MOMENTS) : 0;
+  return { moments: moments.slice(omitted, omitted + MAX_MOMENTS), omitted };
 }
 
 export function exerciseSteps(result: RunResult): readonly Step[] {

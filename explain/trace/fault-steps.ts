@@ -8,7 +8,7 @@ import { faultEnd } from '../facts/fault-window.ts';
 import type { TraceReader } from '../facts/trace-reader.ts';
 import type { Draft, StepContext } from './context.ts';
 
-const MOST_FAULTS = 4;
+const MAX_FAULTS = 4;
 /** Of faults that are equally close, a short one says more. This fraction of a fault's length counts as distance. */
 const LENGTH_AS_DISTANCE = 0.05;
 
@@ -36,7 +36,7 @@ export function faultSteps(context: StepContext, sites: readonly Site[], latest:
   // The loss step already names the fault that caused it.
   const effective = result.faults.filter((fault) => matters(fault) && fault.id !== loss?.fault);
   const earlier = effective.filter(({ at }) => at <= latest);
-  const kept = earlier.toSorted((a, b) => distance(a) - distance(b) || b.at - a.at).slice(0, MOST_FAULTS);
+  const kept = earlier.toSorted((a, b) => distance(a) - distance(b) || b.at - a.at).slice(0, MAX_FAULTS);
   const steps = kept.toSorted((a, b) => a.at - b.at).map((fault) => faultStep(context, fault));
   const others = earlier.length - kept.length;
   const remark = others === 0 ? '' : `, and ${counted(others, 'other fault')}`;

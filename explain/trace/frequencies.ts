@@ -24,7 +24,7 @@ class Field {
 export const UNUSUAL = 0.45;
 
 /** An object with more distinct keys is a table. */
-const MOST_FIELDS = 32;
+const MAX_FIELDS = 32;
 const NAME = /^[A-Za-z_]+$/;
 const WRITE = /"op":"\w+"/;
 const WORD = /^[A-Za-z _-]{1,24}$/;
@@ -291,7 +291,7 @@ export class Frequencies {
 
   private isName(parent: Field, key: string): boolean {
     return (
-      parent.wildcard === undefined && parent.children.size < MOST_FIELDS && NAME.test(key) && !this.nodeNames.has(key)
+      parent.wildcard === undefined && parent.children.size < MAX_FIELDS && NAME.test(key) && !this.nodeNames.has(key)
     );
   }
 

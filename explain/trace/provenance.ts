@@ -6,8 +6,8 @@ import type { Analysis } from './interest.ts';
 import { quorumAt, quorumOf } from './quorum.ts';
 
 /** The number of rows of a flow that are searched, and the number of hops of a value. */
-const MOST_ROWS = 400;
-const MOST_HOPS = 40;
+const MAX_ROWS = 400;
+const MAX_HOPS = 40;
 
 export interface Provenance {
   /** The events that decided on a value, mostly among different replies. The latest comes first. */
@@ -19,7 +19,7 @@ export interface Provenance {
 /** Returns the events of a row's flow, from its own back to the start of the flow or of its operation. */
 function flowOf(events: Events, last: number): number[] {
   const flow = new Set<number>();
-  for (let row = last, count = 0; row > 0 && count < MOST_ROWS; row = events.previous(row), count++) {
+  for (let row = last, count = 0; row > 0 && count < MAX_ROWS; row = events.previous(row), count++) {
     if (events.kind(row) === 'invoke' || events.node(row) !== events.node(last)) break;
     flow.add(events.eventOf[row] as number);
   }
@@ -35,7 +35,7 @@ export function provenanceOf(analysis: Analysis, ends: readonly number[]): Prove
     const values = subjects.valuesAt(event);
     const start = events.rowsOf(event).find((row) => row >= end && events.previous(row) > 0) ?? end;
     for (let value = 1; value <= values; value <<= 1)
-      for (let row = values & value ? start : 0, hops = 0; row > 0 && hops < MOST_HOPS; hops++)
+      for (let row = values & value ? start : 0, hops = 0; row > 0 && hops < MAX_HOPS; hops++)
         row = hop(analysis, row, value, found);
     // A wrong response can also be the lack of a value.
     const decision = events.reader

@@ -21,10 +21,10 @@ export const TIE = {
 export const INHERITED = 0.85;
 
 /** A value that more events have is no identifier. */
-const MOST_MENTIONS = 150;
+const MAX_MENTIONS = 150;
 
 /** A predicate that scans a collection stops at the offending item, so its last reads of each node matter. */
-const MOST_READS = 6;
+const MAX_READS = 6;
 
 export interface Focus {
   /** The row of the violation, or 0 if it is the absence of an event. */
@@ -132,7 +132,7 @@ export class Relevance {
     for (const [node, own] of groupBy(reads, (read) => read.node)) {
       if (!named.has(node) && blamed.has(roles.get(node))) continue;
       const entries = own.filter(({ path }) => path.slice(1).some((key) => named.has(String(key))));
-      for (const { path } of (entries.length > 0 ? entries : own).slice(-MOST_READS)) {
+      for (const { path } of (entries.length > 0 ? entries : own).slice(-MAX_READS)) {
         const writer = this.writers.last(node, path);
         this.anchor(writer, TIE.direct);
         if (writer > 0) this.readWriters.add(writer);
@@ -163,7 +163,7 @@ export class Relevance {
       const bits = (inChanges[row] as number) | (events.kind(row) === 'send' ? (inRow[row] as number) : 0);
       if (bits !== 0) for (let i = 0; i < counts.length; i++) counts[i] = (counts[i] as number) + ((bits >> i) & 1);
     }
-    const rare = counts.reduce((bits, count, i) => (count > 0 && count <= MOST_MENTIONS ? bits | (1 << i) : bits), 0);
+    const rare = counts.reduce((bits, count, i) => (count > 0 && count <= MAX_MENTIONS ? bits | (1 << i) : bits), 0);
     const values = rare & ~keys || rare;
     const since = Math.min(...[...cited, ...operations.slice(0, 1)].map(({ invokedAt }) => invokedAt));
     for (let row = 1; row <= last; row++) {

@@ -43,8 +43,8 @@ const SIMILAR = 0.7;
 /** These have steps of their own as faults, or show in the steps of their messages. */
 const NOT_SHOWN: ReadonlySet<string> = new Set(['fault-begin', 'fault-end', 'restart', 'pause', 'resume', 'hold']);
 /** The number of decisions that are always shown, and of the writes behind each. */
-const MOST_DECISIONS = 2;
-const MOST_REASONS = 2;
+const MAX_DECISIONS = 2;
+const MAX_REASONS = 2;
 
 export function canShow({ events, losses, frequencies }: Analysis, event: number): boolean {
   const kind = events.kind(event);
@@ -99,8 +99,8 @@ export class Selection {
   private followValues(): void {
     const { decisions, carriers } = provenanceOf(this.analysis, this.scope.ends);
     for (const event of carriers) this.promote(event, TIE.handling);
-    for (const decision of [...decisions].slice(0, MOST_DECISIONS))
-      for (const event of [decision, ...reasonsOf(this.analysis, decision).slice(0, MOST_REASONS)]) {
+    for (const decision of [...decisions].slice(0, MAX_DECISIONS))
+      for (const event of [decision, ...reasonsOf(this.analysis, decision).slice(0, MAX_REASONS)]) {
         this.analysis.relevance.raise(event, TIE.handling);
         if (!this.open.has(event)) continue;
         this.add(alone(event));

@@ -24,11 +24,11 @@ import { readerOf } from '../facts/trace-reader.ts';
 export type { Step, StepKind };
 
 /** The number of steps, apart from faults, and the least number of those that are for events. */
-const MOST_STEPS = 10;
+const MAX_STEPS = 10;
 const FEWEST_EVENTS = 7;
 const FEWEST_EVENTS_OF_OVERLOAD = 4;
 /** A run without a violation shows only its last changes of role. */
-const MOST_EVENTS_IF_HELD = 3;
+const MAX_EVENTS_IF_HELD = 3;
 
 /** The kinds of step that are one event of the trace. */
 const EVENTS: readonly StepKind[] = ['event', 'phase', 'operation'];
@@ -106,8 +106,8 @@ function draftsOf(context: StepContext): Account<Draft> {
   ];
   const most =
     verdict === undefined
-      ? MOST_EVENTS_IF_HELD
-      : Math.max(isOverload ? FEWEST_EVENTS_OF_OVERLOAD : FEWEST_EVENTS, MOST_STEPS - 1 - fixed.length);
+      ? MAX_EVENTS_IF_HELD
+      : Math.max(isOverload ? FEWEST_EVENTS_OF_OVERLOAD : FEWEST_EVENTS, MAX_STEPS - 1 - fixed.length);
   // A liveness check can also fail because one request is stuck.
   const showsOnsets = isOverload && (verdict.kind !== 'eventually' || symptoms.length > 0);
   const latest = verdict?.kind === 'eventually' && !showsOnsets ? until : horizon;

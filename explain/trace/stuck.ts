@@ -8,7 +8,7 @@ import type { Events } from './events.ts';
 import type { Analysis } from './interest.ts';
 import { alone, type Choice } from './selection.ts';
 
-const MOST_EXCHANGES = 3;
+const MAX_EXCHANGES = 3;
 const LEAST_REPEATS = 3;
 
 /**
@@ -87,7 +87,7 @@ export function repeatedExchanges(
     (2 * Number(!usual.has(outcomeOf(events, event))) + Number(isIdle(event))) *
     [events.node(event), events.peer(event)].filter((node) => watched.has(node)).length ** 2;
   const best = loops.filter((loop) => rank(loop) > 0).toSorted((a, b) => rank(b) - rank(a));
-  const shown = best.slice(0, MOST_EXCHANGES);
+  const shown = best.slice(0, MAX_EXCHANGES);
   // A node that ignores a message does so because of the state in which its last change left it.
   const reasons = shown
     .filter(({ event }) => events.kind(event) === 'deliver' && isIdle(event))

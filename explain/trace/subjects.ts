@@ -7,10 +7,10 @@ import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { Events } from './events.ts';
 
 /** A set of subjects is one byte. */
-const MOST_SUBJECTS = 8;
-const MOST_NAMES_OF_INPUT = 2;
+const MAX_SUBJECTS = 8;
+const MAX_NAMES_OF_INPUT = 2;
 /** The rows of a request and its response. */
-const MOST_CAUSES = 4;
+const MAX_CAUSES = 4;
 const TOKEN = /[A-Za-z0-9](?:[\w./+~:-]*[A-Za-z0-9])?/g;
 const QUANTITY = /^[\d.]+(?:us|ms|s|m|st|nd|rd|th|\/s)?$/;
 const WORD_CHARACTER = /\w/;
@@ -57,7 +57,7 @@ function requestsOf(events: Events, { id }: Operation): string[] {
 
 function valuesOfInput(events: Events, operation: Operation): string[] {
   const { input } = operation;
-  if (typeof input !== 'number') return stringsIn(input).slice(0, MOST_NAMES_OF_INPUT);
+  if (typeof input !== 'number') return stringsIn(input).slice(0, MAX_NAMES_OF_INPUT);
   const fields = [...(requestsOf(events, operation)[0] ?? '').matchAll(/"(\w+)":(-?\d+)(?![\d.])/g)];
   const same = fields.filter(([, , value]) => Number(value) === input);
   return same.slice(-1).map(([, field]) => numberField(field, input));
@@ -97,7 +97,7 @@ function namesOf(
     (inputs.has(token) || (/[\d/+]/.test(token) && !keys.has(token) && !clients.has(token)));
   const own = cited.flatMap((operation) => valuesOfInput(events, operation)).filter((name) => !nodes.has(name));
   const texts = [...own, ...tokens.filter(isValue)];
-  const payloads = events.reader.causes(violation, MOST_CAUSES).map((row) => events.payload(row));
+  const payloads = events.reader.causes(violation, MAX_CAUSES).map((row) => events.payload(row));
   const values = texts.length > 0 ? texts : numbersIn(sentence, payloads.join());
   // A key can be qualified by its node, as in `s1.k18`.
   const unqualified = (key: string): string =>
@@ -129,7 +129,7 @@ export class Subjects {
 
   constructor(events: Events, clues: Clues) {
     const { values, keys } = namesOf(events, clues);
-    this.names = [...new Set([...values, ...keys])].slice(0, MOST_SUBJECTS);
+    this.names = [...new Set([...values, ...keys])].slice(0, MAX_SUBJECTS);
     this.keys = this.names.reduce((bits, name, i) => (values.includes(name) ? bits : bits | (1 << i)), 0);
     this.hasNumbers = this.names.some((name) => name.startsWith('"'));
     this.inRow = new Uint8Array(events.eventOf.length);

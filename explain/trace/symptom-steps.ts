@@ -67,14 +67,14 @@ export function unansweredSteps({ result, reader, until, verdict }: StepContext,
   return [{ at: first.completedAt, kind: 'note', text, node: clientNodeOf(first), row, operation: first.id }];
 }
 
-const MOST_QUEUES = 3;
-const MOST_RISES = 2;
+const MAX_QUEUES = 3;
+const MAX_RISES = 2;
 
 export function overloadSteps({ result, reader }: StepContext, since: Micros): Draft[] {
   const symptoms = [
-    ...exhaustedResources(result, since).slice(0, MOST_QUEUES),
-    ...growingQueues(result, since).slice(0, MOST_QUEUES),
-    ...risingCalls(result, since).slice(0, MOST_RISES),
+    ...exhaustedResources(result, since).slice(0, MAX_QUEUES),
+    ...growingQueues(result, since).slice(0, MAX_QUEUES),
+    ...risingCalls(result, since).slice(0, MAX_RISES),
   ];
   return symptoms.map(({ at, node, text }) => ({
     at,

@@ -20,7 +20,7 @@ import { orAborted } from '../../sim/run/aborted-run.ts';
 type RunIdentity = Pick<Repro, 'seed' | 'digest' | 'owedFrom'> & Pick<RunResult, 'scenario' | 'params' | 'schedule'>;
 
 /** A recording can take tens of megabytes. */
-const MOST_KEPT = 6;
+const MAX_KEPT = 6;
 
 const kept = new Map<string, RunResult>();
 
@@ -29,7 +29,7 @@ const keyOf = ({ scenario, seed, params, schedule, owedFrom, digest }: RunIdenti
 
 function keep(key: string, recorded: RunResult): void {
   kept.set(key, recorded);
-  for (const oldest of [...kept.keys()].slice(0, -MOST_KEPT)) kept.delete(oldest);
+  for (const oldest of [...kept.keys()].slice(0, -MAX_KEPT)) kept.delete(oldest);
 }
 
 /** Runs with a recording at the first attempt, which suits a run that will probably fail and then need a report. */

@@ -36,7 +36,7 @@ const RETEST = 'keep the repro as a regression test; this command fails until th
 const VARIED_TIMING_ROW = ['timing', 'varied by this seed, as on a busy machine'] as const;
 
 /** Recording the states of a longer run takes seconds, so its page repeats the run in the browser by default. */
-const MOST_RECORDED_EVENTS = 5_000;
+const MAX_RECORDED_EVENTS = 5_000;
 
 /** Explains why a report is missing. Only a difference between two plain runs changes the status of the search. */
 export function missingReport(
@@ -82,7 +82,7 @@ function writePage(
   const scenario = runsPrograms(given) ? withSharedBaseline(given.scenario) : given.scenario;
   const one = { ...given, scenario: counter.watch(scenario) };
   const replayed = whole === undefined ? replay(one.scenario, repro).result : unrecorded(whole);
-  const kind = chosen ?? (replayed.engine.events > MOST_RECORDED_EVENTS ? 'quick' : 'recorded');
+  const kind = chosen ?? (replayed.engine.events > MAX_RECORDED_EVENTS ? 'quick' : 'recorded');
   const { result, verdict, at, recorded } = explainRun(asFinding(replayed, finding), one, {
     finding,
     record: (dated) => whole ?? repeatForPage(one, dated, kind),

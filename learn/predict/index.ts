@@ -1,5 +1,5 @@
 /**
- * Answers "what if" for a design. Each figure is an estimate with a range that covers three sources of error: chance,
+ * Answers "what if" for a design. Each metric is an estimate with a range that covers three sources of error: chance,
  * the ends of the design's uncertain values, and the difference between the recording and its replay.
  */
 import { compile, ConfigError, readParams, findParam } from '../../sim/internal.ts';

@@ -1,4 +1,4 @@
-/** The figures of one run, from which predictions are made. */
+/** The metrics of one run, from which predictions are made. */
 import type { Design } from '../../design/core/design.ts';
 import type { Metrics, Subject } from './prediction.ts';
 

@@ -20,7 +20,7 @@ function saturationWarning({ component, utilisation }: Saturation, peak: number)
   const { value, high } = utilisation;
   if (value >= 1) {
     const effect =
-      'Latency grows without bound until requests time out or are rejected, so the figures depend on the duration';
+      'Latency grows without bound until requests time out or are rejected, so the metrics depend on the duration';
     return {
       code: 'saturated',
       message: `${component} is saturated: it needs ${percent(value)} of its capacity. ${effect}`,

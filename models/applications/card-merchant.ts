@@ -124,7 +124,7 @@ type BookRecord =
 type MerchantContext = Context<CardMerchantState>;
 
 /** The maximum number of payments that `new-payment` starts for one order. */
-const MOST_PAYMENTS = 3;
+const MAX_PAYMENTS = 3;
 
 /**
  * Creates a merchant that takes card payments and records them in a double-entry ledger with the accounts `sales`,
@@ -236,7 +236,7 @@ class CardTill {
         return;
       }
       const continues =
-        this.onSilence === 'same-payment' || (this.onSilence === 'new-payment' && attempt < MOST_PAYMENTS);
+        this.onSilence === 'same-payment' || (this.onSilence === 'new-payment' && attempt < MAX_PAYMENTS);
       if (end === 'refused' || !continues) {
         yield* this.write(ctx, { kind: 'over', order, paid: false });
         return;

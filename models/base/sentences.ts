@@ -5,13 +5,13 @@ import { truncate } from '../../sim/base/text.ts';
 export type Narrated = Pick<Context, 'narrator'>;
 
 const LONGEST_VALUE = 60;
-const MOST_ITEMS = 4;
+const MAX_ITEMS = 4;
 
 /** Formats a stored value. A list shows its newest items. */
 export function formatValue(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
   if (Array.isArray(value))
-    return `[${value.length > MOST_ITEMS ? '…, ' : ''}${value.slice(-MOST_ITEMS).map(formatValue).join(', ')}]`;
+    return `[${value.length > MAX_ITEMS ? '…, ' : ''}${value.slice(-MAX_ITEMS).map(formatValue).join(', ')}]`;
   if (typeof value !== 'object') return truncate(String(value), LONGEST_VALUE);
   const fields = Object.entries(value).map(([name, item]) => `${name}: ${typeof item === 'object' ? '…' : item}`);
   return `{${truncate(fields.join(', '), LONGEST_VALUE)}}`;

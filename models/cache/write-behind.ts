@@ -191,7 +191,7 @@ interface Written<R> {
 }
 
 /** The retry limit for a key that keeps changing while it is being read. */
-const MOST_ATTEMPTS = 10;
+const MAX_ATTEMPTS = 10;
 
 /** Implements the write-behind cache's flows. Holds configuration only, no simulation state. */
 class WriteBehindBehaviour<S> {
@@ -270,7 +270,7 @@ class WriteBehindBehaviour<S> {
   ): Flow<R> {
     yield* this.admit(ctx);
     yield* this.waitForCapacity(key, ctx);
-    for (let attempt = 1; attempt <= MOST_ATTEMPTS; attempt++) {
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       const written = ctx.update((state) => {
         const now = this.held(state, key);
         return now === undefined && looks ? undefined : this.change(state, key, make(valueOf(now), state), ctx);
@@ -397,7 +397,7 @@ class WriteBehindBehaviour<S> {
   private *bring(key: string, value: KvValue, stored: readonly [KvValue] | undefined, ctx: BehindContext<S>): Flow {
     const { timeout } = this;
     let known = stored;
-    for (let attempt = 1; attempt <= MOST_ATTEMPTS; attempt++) {
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       known ??= [valueOf(yield* ctx.call(this.store, 'get', { key }, { timeout }))];
       const [from] = known;
       if (canonicalJson(from) === canonicalJson(value)) return;

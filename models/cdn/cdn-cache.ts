@@ -136,7 +136,7 @@ const NO_ANSWER: HttpResponse = { status: 504, headers: {} };
 const LONGEST_FETCH = s(3_600);
 
 /** The maximum number of redirects to follow for a generic `ask` read. */
-const MOST_REDIRECTS = 3;
+const MAX_REDIRECTS = 3;
 
 /** Implements the CDN cache's flows. Holds configuration only, no simulation state. */
 class CdnBehaviour<S> {
@@ -173,7 +173,7 @@ class CdnBehaviour<S> {
       const { status, headers, body } = yield* this.request(request, ctx);
       if (status === 200) return { by: ctx.self.id, value: body };
       if (status === 404) return { by: ctx.self.id, value: null };
-      if (status !== 302 || redirects === MOST_REDIRECTS) throw reject(`http-${status}`, `${url} returned ${status}`);
+      if (status !== 302 || redirects === MAX_REDIRECTS) throw reject(`http-${status}`, `${url} returned ${status}`);
       url = headers['location'] ?? url;
     }
   }

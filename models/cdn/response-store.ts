@@ -36,7 +36,7 @@ export interface StoredResponse extends CachingTerms {
 export type StoredTable<S> = CacheTable<StoredResponse[], S>;
 
 /** The maximum number of variants per URL. The oldest is evicted first. */
-const MOST_VARIANTS = 50;
+const MAX_VARIANTS = 50;
 /** The header fields that carry purge tags: Varnish's and Fastly's, then Cloudflare's. */
 const TAG_FIELDS = ['surrogate-key', 'cache-tag'];
 
@@ -113,7 +113,7 @@ export class ResponseStore<S> {
     const others = (table.entries.get(url)?.value ?? []).filter(
       ({ selectedBy }) => canonicalJson(selectedBy) !== canonicalJson(stored.selectedBy),
     );
-    const value = [...others, copyOf(stored)].slice(-MOST_VARIANTS);
+    const value = [...others, copyOf(stored)].slice(-MAX_VARIANTS);
     const expires = Math.max(...value.map((one) => this.lastUse(one)));
     return this.shape.insert(table, url, { value, filled: stored.askedAt, expires, took: 0 }, random);
   }

@@ -11,7 +11,7 @@ const BLOCK = 64;
 /** A bound on the relative error of the series, for α up to 10. */
 const ERROR = 1e-14;
 /** A table takes up to 1.4 MB. */
-const MOST_TABLES = 8;
+const MAX_TABLES = 8;
 
 /** The latest tables, because every run of a search needs the same ones. Each depends only on its key, and never changes. */
 const tables = new Map<string, Float64Array>();
@@ -34,7 +34,7 @@ export class CumulativeWeights {
     for (let i = 0, sum = 0; i < this.stored.length; i++)
       this.stored[i] = i < SINGLE ? (sum += maths.pow(i + 1, -alpha)) : (this.blockAt(i - SINGLE)[BLOCK - 1] as number);
     tables.set(key, this.stored);
-    for (const oldest of [...tables.keys()].slice(0, -MOST_TABLES)) tables.delete(oldest);
+    for (const oldest of [...tables.keys()].slice(0, -MAX_TABLES)) tables.delete(oldest);
   }
 
   at(i: number): number {

@@ -162,8 +162,8 @@ export function scanned(rows: Iterable<EngineRow>, range: ScanRange = {}): reado
 /** Formats rows for a note. */
 export const rowsText = (rows: readonly EngineRow[]): string =>
   rows
-    .slice(0, MOST_NOTED_ROWS)
+    .slice(0, MAX_NOTED_ROWS)
     .map(([key, value]) => `${key} = ${canonicalJson(value)}`)
-    .join(', ') + (rows.length > MOST_NOTED_ROWS ? ` and ${rows.length - MOST_NOTED_ROWS} more` : '');
+    .join(', ') + (rows.length > MAX_NOTED_ROWS ? ` and ${rows.length - MAX_NOTED_ROWS} more` : '');
 
-const MOST_NOTED_ROWS = 3;
+const MAX_NOTED_ROWS = 3;

@@ -94,7 +94,7 @@ export interface PartsAndCauses {
 }
 
 /** The number of causes is limited because availability is calculated for every combination of them. */
-const MOST_CAUSES = 12;
+const MAX_CAUSES = 12;
 const MAX_INSTANCES = 100_000;
 
 /**
@@ -106,8 +106,8 @@ export function readParts(parts: readonly EstimatedPart[], causes: readonly Esti
   const instances = read.reduce((sum, { count }) => sum + count, 0);
   if (instances > MAX_INSTANCES)
     throw new ConfigError('estimate.parts', instances, 'at most 100,000 instances in total');
-  if (causes.length > MOST_CAUSES)
-    throw new ConfigError('estimate.causes', causes.length, `at most ${MOST_CAUSES} causes`);
+  if (causes.length > MAX_CAUSES)
+    throw new ConfigError('estimate.causes', causes.length, `at most ${MAX_CAUSES} causes`);
   return { parts: read, causes: causes.map((cause, i) => causeFrom(cause, read, `estimate.causes[${i}]`)) };
 }
 

@@ -172,7 +172,7 @@ export interface GateState {
 export const openGate = (): GateState => ({ lines: new Map(), nextTicket: 1, excesses: new Map() });
 
 /** The number of grace periods at which expired ones are removed. */
-const MOST_EXCESSES = 10_000;
+const MAX_EXCESSES = 10_000;
 
 /** Decides whether to admit a request, either immediately or after calling a store. */
 export type Decide<S> = (arrival: Arrival, ctx: Context<S>) => Decision | Flow<Decision>;
@@ -280,7 +280,7 @@ export class Gate<S extends GateState> {
     return ctx.update(({ excesses }) => {
       const excess = excesses.get(key);
       if (excess === undefined || now - excess.last >= grace) {
-        if (excesses.size >= MOST_EXCESSES) {
+        if (excesses.size >= MAX_EXCESSES) {
           for (const [other, { last }] of [...excesses]) if (now - last >= grace) excesses.delete(other);
         }
         excesses.set(key, { since: now, last: now });

@@ -103,11 +103,11 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
 /** Says how many requests each node admitted, if there are several. */
 function byNodes(operations: readonly Operation[]): string {
   const groups = [...groupBy(operations, ({ node }) => node)];
-  if (groups.length < 2 || groups.length > MOST_NODES) return '';
+  if (groups.length < 2 || groups.length > MAX_NODES) return '';
   return ` (${groups.map(([node, { length }]) => `${length} by ${node}`).join(', ')})`;
 }
 
-const MOST_NODES = 4;
+const MAX_NODES = 4;
 
 /** Returns the violation with the largest excess, or the earliest of equal ones. */
 function worstBreach(operations: readonly Operation[], bound: RequestBound): Breach | undefined {

@@ -145,11 +145,11 @@ const THRESHOLDS = [
 ] as const;
 
 function thresholds(test: Test): Check[] {
-  return THRESHOLDS.flatMap(([option, figure, metric, unit]) => {
+  return THRESHOLDS.flatMap(([option, name, metric, unit]) => {
     const limit = test.plan.options[option];
     if (limit === undefined) return [];
     return check(`${metric} at most ${limit}${unit}`, LIVENESS, `The ${metric} stays within its limit.`, (view) => {
-      const value = metricsOf(test, view.operations)[figure];
+      const value = metricsOf(test, view.operations)[name];
       if (value === undefined) return unevaluated(`the run has no ${metric}`);
       const scale = unit === '' ? 1 : 1_000;
       const measured = {

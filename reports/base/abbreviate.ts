@@ -7,7 +7,7 @@ const LAST_ITEMS = 3;
 /** An object is abbreviated field by field only if it has at least this many characters available. */
 const SHORTEST_PART = 60;
 /** An object with more fields than this is truncated as a whole. */
-const MOST_FIELDS = 12;
+const MAX_FIELDS = 12;
 
 export function abbreviate(value: unknown, longest = LONGEST): string {
   if (value === undefined) return '–';
@@ -29,7 +29,7 @@ export function abbreviate(value: unknown, longest = LONGEST): string {
     text.length > longest &&
     isObjectLiteral(value) &&
     longest >= SHORTEST_PART &&
-    Object.keys(value).length <= MOST_FIELDS
+    Object.keys(value).length <= MAX_FIELDS
   ) {
     // Abbreviate each field, so that a nested log shows its end rather than its start.
     const entries = Object.entries(value).filter(([, part]) => part !== undefined);

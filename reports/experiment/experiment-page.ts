@@ -64,14 +64,14 @@ export function sweepPage(
   stability?: StabilityMap,
 ): string {
   const varied = Object.keys(places[0]?.at ?? {});
-  const figures = Object.keys(places[0]?.figures ?? {});
+  const metrics = Object.keys(places[0]?.figures ?? {});
   const { head: heads, rows } = sweepCells(places);
   const main = html`${stability !== undefined && stabilitySection(stability, places)}
     <section aria-labelledby="table">
       <h2 id="table">Metrics</h2>
       ${table(heads, rows)}
     </section>
-    ${chartsOf(places, varied, figures)}`;
+    ${chartsOf(places, varied, metrics)}`;
   return page(
     head,
     counted(places.length, 'configuration'),
@@ -85,7 +85,7 @@ export function sweepPage(
  * Draws one chart for each metric. The x axis is the numeric parameter with the most values, and each combination of
  * the other parameters is a line.
  */
-function chartsOf(places: readonly SweepPoint[], varied: readonly string[], figures: readonly string[]): Markup {
+function chartsOf(places: readonly SweepPoint[], varied: readonly string[], metrics: readonly string[]): Markup {
   const valuesOf = (name: string): Set<unknown> => new Set(places.map(({ at }) => at[name]));
   const [axis] = varied
     .filter((name) => chartAxis([...valuesOf(name)]) !== undefined)
@@ -103,17 +103,17 @@ function chartsOf(places: readonly SweepPoint[], varied: readonly string[], figu
       .map((name) => `${isWord(place, name) ? '' : `${name} `}${paramText(name, place.at[name], place)}`)
       .join(', ');
   const names = [...new Set(places.map(nameOf))];
-  const linesFor = (figure: string): ChartLine[] =>
+  const linesFor = (metric: string): ChartLine[] =>
     names.map((name) => ({
       name,
       points: places
         .filter((place) => nameOf(place) === name)
-        .map((place) => ({ x: positionOf(place.at[axis]), ...meanOf(place, figure) }))
+        .map((place) => ({ x: positionOf(place.at[axis]), ...meanOf(place, metric) }))
         .toSorted((a, b) => a.x - b.x),
     }));
-  const drawings = figures.map((figure) =>
-    intervalChart(`${figure} by ${axis}`, linesFor(figure), labelAt, (y) =>
-      formatMetric(y, first.durations.includes(figure)),
+  const drawings = metrics.map((metric) =>
+    intervalChart(`${metric} by ${axis}`, linesFor(metric), labelAt, (y) =>
+      formatMetric(y, first.durations.includes(metric)),
     ),
   );
   return html`<section aria-labelledby="charts">
@@ -171,14 +171,14 @@ export function capacityPage(
 ): string {
   const sorted = probes.toSorted((a, b) => a.load - b.load);
   const [first] = sorted;
-  const figures = Object.keys(first?.figures ?? {});
+  const metrics = Object.keys(first?.figures ?? {});
   const { head: heads, rows } = capacityCells(load, probes);
-  const drawings = figures.map((figure) =>
+  const drawings = metrics.map((metric) =>
     intervalChart(
-      `${figure} by ${load}`,
-      [{ name: figure, points: sorted.map((probe) => ({ x: probe.load, ...meanOf(probe, figure) })) }],
+      `${metric} by ${load}`,
+      [{ name: metric, points: sorted.map((probe) => ({ x: probe.load, ...meanOf(probe, metric) })) }],
       (x) => (answer.unit === 'us' ? formatMetric(x, true) : `${formatMetric(x, false)}${answer.unit ?? ''}`),
-      (y) => formatMetric(y, first?.durations.includes(figure) ?? false),
+      (y) => formatMetric(y, first?.durations.includes(metric) ?? false),
     ),
   );
   const main = html`<section aria-labelledby="table">

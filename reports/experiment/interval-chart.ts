@@ -22,7 +22,7 @@ const DASHES = ['none', '6 4', '2 3', '10 3 2 3', '1 5', '12 6'];
 /** The maximum width of a character in a line's label, and the minimum vertical distance between two labels. */
 const NAME = { letter: 6.2, height: 13 };
 /** With more x values than this, only the first and last are labelled. */
-const MOST_TICKS = 8;
+const MAX_TICKS = 8;
 
 /** Returns empty markup unless at least one line has two points. */
 export function intervalChart(
@@ -47,7 +47,7 @@ export function intervalChart(
     HEIGHT - MARGIN.bottom - ((y - low) / (up - low)) * (HEIGHT - MARGIN.top - MARGIN.bottom);
   const left = MARGIN.left;
   const base = HEIGHT - MARGIN.bottom;
-  const ticks = values.length > MOST_TICKS ? [values[0] as number, values.at(-1) as number] : values;
+  const ticks = values.length > MAX_TICKS ? [values[0] as number, values.at(-1) as number] : values;
   const names = drawn.length > 1 ? namesAtEnds(drawn, down) : [];
   const width = WIDTH + Math.ceil(Math.max(0, ...names.map(({ name }) => name.length)) * NAME.letter);
   return html`<figure>

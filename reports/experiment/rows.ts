@@ -24,7 +24,7 @@ export function sweepCells(places: readonly SweepPoint[]): Cells {
     head: [...varied, ...Object.keys(places[0]?.figures ?? {}).map(metricTitle), 'verdicts'],
     rows: places.map((place) => [
       ...varied.map((name) => paramText(name, place.at[name], place)),
-      ...figureCells(place),
+      ...metricCells(place),
       formatVerdictCounts(place.answers),
     ]),
   };
@@ -70,7 +70,7 @@ export function capacityCells(load: string, probes: readonly Probe[]): Cells {
       .toSorted((a, b) => a.load - b.load)
       .map((probe) => [
         loadText(probe),
-        ...figureCells(probe),
+        ...metricCells(probe),
         probe.met
           ? 'met'
           : `missed: ${probe.missed.map((one) => missedText(one, probe)).join(', ') || `overload at ${probe.overloaded}`}`,
@@ -78,5 +78,5 @@ export function capacityCells(load: string, probes: readonly Probe[]): Cells {
   };
 }
 
-const figureCells = (place: Replicated): string[] =>
-  Object.entries(place.figures).map(([name, figure]) => metricText(name, figure, place));
+const metricCells = (place: Replicated): string[] =>
+  Object.entries(place.figures).map(([name, estimate]) => metricText(name, estimate, place));

@@ -148,14 +148,14 @@ function pathOf(
 // ── Pairs ─────────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 const PAIR = { width: 170, height: 130, left: 12, right: 158, top: 12, bottom: 112 } as const;
-const MOST_PAIRS = 60;
+const MAX_PAIRS = 60;
 
 /**
  * Draws a slope chart for each metric, with one line for each pair of runs. If the difference is significant, nearly
  * all lines slope the same way.
  */
 export function pairsPart({ first, second, figures }: Comparison, names: readonly [string, string]): Markup {
-  const drawings = figures.map((figure) => pairFigure(figure, first, second)).filter((drawing) => drawing.text !== '');
+  const drawings = figures.map((metric) => pairFigure(metric, first, second)).filter((drawing) => drawing.text !== '');
   if (drawings.length === 0) return html``;
   return html`<section aria-labelledby="pairs">
     <h2 id="pairs">Paired runs</h2>
@@ -168,7 +168,7 @@ function pairFigure({ name, secondIs, difference }: ComparedMetric, first: Repli
   const pairs = (first.runs[name] ?? [])
     .map((value, k) => [value, second.runs[name]?.[k] ?? NaN] as const)
     .filter(([a, b]) => Number.isFinite(a) && Number.isFinite(b))
-    .slice(0, MOST_PAIRS);
+    .slice(0, MAX_PAIRS);
   if (pairs.length === 0) return html``;
   const low = Math.min(...pairs.flat());
   const high = Math.max(...pairs.flat());

@@ -28,8 +28,8 @@ function* rowsOf({ scenario, seed, metrics }: RunResult): Generator<readonly Cel
   }
   for (const { scope, name, value, mean, min, max, series } of gauges) {
     const at = [scenario, seed, scope, name, 'gauge'];
-    for (const [statistic, figure] of Object.entries({ last: value, mean, min, max }))
-      yield [...at, statistic, '', figure];
+    for (const [statistic, amount] of Object.entries({ last: value, mean, min, max }))
+      yield [...at, statistic, '', amount];
     for (const [i, level] of (series?.values ?? []).entries()) {
       yield [...at, 'mean', i * (series?.bucketUs ?? 0), level];
       yield [...at, 'max', i * (series?.bucketUs ?? 0), series?.max[i] ?? level];
@@ -37,9 +37,9 @@ function* rowsOf({ scenario, seed, metrics }: RunResult): Generator<readonly Cel
   }
   for (const { scope, name, summary } of histograms) {
     const at = [scenario, seed, scope, name, 'histogram'];
-    for (const [statistic, figure] of Object.entries(summary)) yield [...at, statistic, '', figure as number];
+    for (const [statistic, amount] of Object.entries(summary)) yield [...at, statistic, '', amount as number];
   }
-  for (const { scope, name, value } of figures) yield [scenario, seed, scope, name, 'figure', 'last', '', value ?? ''];
+  for (const { scope, name, value } of figures) yield [scenario, seed, scope, name, 'amount', 'last', '', value ?? ''];
   for (const { scope, name, changes } of marks) {
     for (const [since, state] of changes) yield [scenario, seed, scope, name, 'mark', 'state', since, state];
   }

@@ -21,22 +21,22 @@ export function maelstromSection(result: RunResult): Markup | '' {
 }
 
 /** The number of lines shown for each node, and their maximum length. */
-const MOST_LINES = 200;
+const MAX_LINES = 200;
 const LONGEST_LINE = 500;
 /** With more lines than this in total, the nodes start collapsed. */
-const MOST_OPEN = 30;
+const MAX_OPEN = 30;
 
 export function stderrSection({ output, nodes }: RunResult): Markup {
   const { lines = [], omitted = 0 } = output ?? {};
   const byNode = nodes.map(({ id }) => [id, lines.filter(({ node }) => node === id)] as const);
-  const isCut = omitted > 0 || byNode.some(([, own]) => own.length > MOST_LINES);
+  const isCut = omitted > 0 || byNode.some(([, own]) => own.length > MAX_LINES);
   const remark = isCut
     ? 'These are the most recent lines. For earlier ones, search the events for “stderr”, or run with --log-stderr.'
     : 'To see these lines between the messages, search the events for a node’s name.';
   return html`<section id="programs" aria-labelledby="programs-title">
     <h2 id="programs-title">Each node’s stderr</h2>
     <p class="quiet">${lines.length === 0 ? 'No node wrote to stderr.' : remark}</p>
-    ${byNode.map(([id, own]) => (own.length === 0 ? '' : nodeLog(id, own.slice(-MOST_LINES), lines.length <= MOST_OPEN)))}
+    ${byNode.map(([id, own]) => (own.length === 0 ? '' : nodeLog(id, own.slice(-MAX_LINES), lines.length <= MAX_OPEN)))}
   </section>`;
 }
 

@@ -19,23 +19,23 @@ export function metricsSection(result: RunResult): Markup {
       <p class="quiet">No client recorded operations.</p>
       ${statesSection(result)}
       <div id="charts" class="charts"></div>
-      ${figuresTable(result)}
+      ${nodeMetricsTable(result)}
     </section>`;
   }
   return html`<section id="measures" aria-labelledby="measures-title">
     <h2 id="measures-title">Latency and throughput</h2>
     ${statesSection(result)}
     <div id="charts" class="charts"></div>
-    ${framedTable(HEADS, latencyTable(result.operations).map(row), 'compact')} ${figuresTable(result)}
+    ${framedTable(HEADS, latencyTable(result.operations).map(row), 'compact')} ${nodeMetricsTable(result)}
   </section>`;
 }
 
 /** Renders the final metrics of each node. */
-const figuresTable = (result: RunResult): Markup =>
+const nodeMetricsTable = (result: RunResult): Markup =>
   table(
     ['node', 'metric', 'final value'],
-    nodeMetricRows(result).flatMap(({ node, figures }) =>
-      figures.map(([name, value]) => [isolated(node), isolated(name), value]),
+    nodeMetricRows(result).flatMap(({ node, metrics }) =>
+      metrics.map(([name, value]) => [isolated(node), isolated(name), value]),
     ),
   );
 

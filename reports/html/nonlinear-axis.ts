@@ -14,14 +14,14 @@ export interface NonlinearAxis {
 }
 
 /** With more distinct times than this, the axis is linear, because adjacent times are close anyway. */
-const MOST_BENT = 90;
+const MAX_BENT = 90;
 
 /** Creates an axis on which all `instants` are distinguishable. There must be at least one. */
 export function nonlinearAxis(instants: readonly Micros[]): NonlinearAxis {
   const marks = [...new Set(instants)].sort((a, b) => a - b);
   const from = marks[0] ?? 0;
   const to = marks.at(-1) ?? 0;
-  const bent = marks.length <= MOST_BENT;
+  const bent = marks.length <= MAX_BENT;
   const places = [0];
   for (let i = 1; i < marks.length; i++) {
     const stretch = (marks[i] as Micros) - (marks[i - 1] as Micros);

@@ -17,9 +17,9 @@ import { formatResponse, formatRequest } from '../../explain/base/operation-text
 import { counted, instant } from '../../explain/base/quantity.ts';
 import { operationsFigure } from './operations-chart.ts';
 
-const MOST_EDGES = 40;
+const MAX_EDGES = 40;
 /** A table with more rows is collapsed, because the chart shows the same data. */
-const MOST_UNFOLDED = 12;
+const MAX_UNFOLDED = 12;
 
 export function operationsSection(result: RunResult): Markup | string {
   const stories = explainOperations(result);
@@ -73,8 +73,7 @@ function operationsTable({ bars, omitted, words }: OperationExplanation): Markup
   const rows = shown.map((bar) => operationRow(bar, words));
   const table = framedTable(heads, rows, 'compact');
   const rest = omitted > 0 ? html`<p class="quiet hint">${counted(omitted, 'more operation')} in report.json.</p>` : '';
-  if (shown.length <= MOST_UNFOLDED && shown.some(({ standing }) => standing !== 'beside'))
-    return html`${table}${rest}`;
+  if (shown.length <= MAX_UNFOLDED && shown.some(({ standing }) => standing !== 'beside')) return html`${table}${rest}`;
   return html`<details>
       <summary>Show ${counted(shown.length, 'operation')} as a table</summary>
       ${table}
@@ -102,7 +101,7 @@ function edgeList(edges: readonly Edge[], operations: readonly Operation[]): Mar
     return op === undefined ? `operation ${id}` : `${op.client} ${formatRequest(op)}`;
   };
   const items = edges
-    .slice(0, MOST_EDGES)
+    .slice(0, MAX_EDGES)
     .map(
       ({ before, after, reason }) =>
         html`<li>

@@ -15,9 +15,9 @@ export interface ComponentNodes {
 }
 
 /** The maximum number of boxes on a map. Beyond it, the smallest components are merged into one box. */
-const MOST_BOXES = 100;
+const MAX_BOXES = 100;
 /** With more components than this, a system without servers or programs gets one box for each role. */
-const MOST_PEERS = 24;
+const MAX_PEERS = 24;
 
 /** Returns boxes with unique names. Controllers and the node that applies operator actions are left out. */
 export function boxesOf(components: readonly RunComponent[]): readonly ComponentNodes[] {
@@ -25,9 +25,9 @@ export function boxesOf(components: readonly RunComponent[]): readonly Component
     .filter((one) => !isController(one) && one.role !== 'runbook')
     .map(({ name, role, type, instances }) => ({ name, role, type, ids: instances }));
   const hasTiers = all.some(({ role, type }) => role === 'server' || role === 'program' || type !== role);
-  const boxes = all.length > (hasTiers ? MOST_BOXES : MOST_PEERS) ? byRole(all) : all;
-  if (boxes.length <= MOST_BOXES) return boxes;
-  const rest = new Set(boxes.toSorted((a, b) => b.ids.length - a.ids.length).slice(MOST_BOXES - 1));
+  const boxes = all.length > (hasTiers ? MAX_BOXES : MAX_PEERS) ? byRole(all) : all;
+  if (boxes.length <= MAX_BOXES) return boxes;
+  const rest = new Set(boxes.toSorted((a, b) => b.ids.length - a.ids.length).slice(MAX_BOXES - 1));
   const others = { name: `${rest.size} other components`, role: 'others', ids: [...rest].flatMap(({ ids }) => ids) };
   return [...boxes.filter((box) => !rest.has(box)), others];
 }

@@ -8,12 +8,12 @@ import { downNodesAt, faultsAt, linkAt, loadAt, loadText, nodeAt, partAt } from 
 import type { MapData, MapPart } from './map-data.ts';
 
 /** Nodes beyond this number are counted but not named. */
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 function nodeList(label: string, ids: readonly string[]): readonly Markup[] {
   if (ids.length === 0) return [];
-  const more = ids.length > MOST_NAMED ? ` and ${ids.length - MOST_NAMED} more` : '';
-  return [html`<span class="bad">${label}: ${isolated(ids.slice(0, MOST_NAMED).join(', '))}${more}</span> `];
+  const more = ids.length > MAX_NAMED ? ` and ${ids.length - MAX_NAMED} more` : '';
+  return [html`<span class="bad">${label}: ${isolated(ids.slice(0, MAX_NAMED).join(', '))}${more}</span> `];
 }
 
 /** Describes the active faults, the nodes that are down or starting, the clients' success rate at time `at`, and the window of all rates. */

@@ -49,10 +49,10 @@ const SHORT_HEAD = 32;
 export const ROW = 22;
 export const CELL = { across: 6, height: 18, gap: 3 } as const;
 /** A component with more nodes than this uses cells instead of rows. */
-const MOST_ROWS = 6;
+const MAX_ROWS = 6;
 const EDGE = 2;
 /** A map with more components than this is compact by default. */
-const MOST_DETAILED = 12;
+const MAX_DETAILED = 12;
 const COMPACT_HEIGHT = 44;
 /** A compact map flows downwards only on a screen narrower than this. It is too large to fit either way. */
 export const PHONE = 560;
@@ -72,7 +72,7 @@ type Point = readonly [along: number, across: number];
 
 const middleOf = (a: Point, b: Point): Point => [(a[0] + b[0]) / 2, (a[1] + b[1]) / 2];
 
-export const isLarge = ({ parts }: MapData): boolean => parts.length > MOST_DETAILED;
+export const isLarge = ({ parts }: MapData): boolean => parts.length > MAX_DETAILED;
 
 /** Returns the links between different components, and the graph that they form. */
 export function graphOf({ parts, links: all }: MapData): { links: MapLink[]; boxes: Box[]; arrows: Arrow[] } {
@@ -169,7 +169,7 @@ function contentOf(map: MapData, part: MapPart, index: number): Omit<FrameBox, '
   const nodes = part.nodes.some((node) => hasDetails(map, node)) ? part.nodes : [];
   const inner = map.links.find(({ from, to }) => from === index && to === index);
   // Individual clients have little to show.
-  const cells = nodes.length > (part.asked === undefined ? MOST_ROWS : 1);
+  const cells = nodes.length > (part.asked === undefined ? MAX_ROWS : 1);
   const lines = cells ? Math.ceil(nodes.length / CELL.across) : nodes.length;
   const rows = lines === 0 ? 0 : lines * (cells ? CELL.height + CELL.gap : ROW) + 6;
   const head = part.count === 1 && part.name === part.role && part.asked === undefined ? SHORT_HEAD : HEAD;

@@ -32,7 +32,7 @@ export interface MapLink {
 type Count = Exclude<keyof LinkTraffic, 'from' | 'to'>;
 
 const FAILURES = ['refused', 'failed', 'timedOut'] as const;
-const MOST_BRANCHES = 48;
+const MAX_BRANCHES = 48;
 
 const sum = (values: readonly number[] = []): number => values.reduce((total, value) => total + value, 0);
 
@@ -68,7 +68,7 @@ export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly C
       const isPackets = isReported && [from, to].some((part) => parts[part]?.role === 'program');
       const { ids } = parts[to] as ComponentNodes;
       const isLoad = !isReported && from !== to && !isControlRole(parts[from]?.role ?? '');
-      const branched = isLoad && ids.length > 1 && ids.length <= MOST_BRANCHES ? ids : [];
+      const branched = isLoad && ids.length > 1 && ids.length <= MAX_BRANCHES ? ids : [];
       const branches = branched.map((id) => ({ id, ...countsOf(members.filter((link) => link.to === id)) }));
       return {
         from,

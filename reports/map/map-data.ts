@@ -78,7 +78,7 @@ export interface MapData {
 }
 
 /** The approximate number of positions that a slider can distinguish. */
-const MOST_BINS = 128;
+const MAX_BINS = 128;
 
 /** Returns true if traffic was counted and there are at least two nodes. */
 export const hasMap = (result: RunResult): result is RunResult & Required<Pick<RunResult, 'traffic'>> =>
@@ -96,7 +96,7 @@ export function mapOf(result: RunResult, components?: readonly ComponentNodes[])
 export function buildMap(result: RunResult, traffic: Traffic, components?: readonly ComponentNodes[]): MapData {
   const { engine } = result;
   const end = Math.max(1, engine.reached);
-  const width = traffic.every * Math.max(1, Math.ceil(end / traffic.every / MOST_BINS));
+  const width = traffic.every * Math.max(1, Math.ceil(end / traffic.every / MAX_BINS));
   const bins = { width, count: Math.ceil(end / width) };
   const unused = unusedNodes(result);
   const idle = idleOptionalNodes(result);

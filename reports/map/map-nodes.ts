@@ -35,14 +35,14 @@ export const unusedNodes = ({ metrics }: RunResult): ReadonlySet<string> =>
   new Set(metrics.gauges.filter(({ name, max }) => name === 'running' && max === 0).map(({ scope }) => scope));
 
 /** Nodes beyond this number are counted but not shown. */
-const MOST_SHOWN = 48;
+const MAX_SHOWN = 48;
 
 /** Returns the nodes in their original order. If there are too many, those affected by faults are kept first. */
 export function nodesOf(ids: readonly string[], result: RunResult, bins: Bins): readonly MapNode[] {
   const affected = new Set(result.faults.flatMap((fault) => (fault.effects > 0 ? fault.nodes : [])));
   const ranked =
-    ids.length <= MOST_SHOWN ? ids : ids.toSorted((a, b) => Number(affected.has(b)) - Number(affected.has(a)));
-  const shown = new Set(ranked.slice(0, MOST_SHOWN));
+    ids.length <= MAX_SHOWN ? ids : ids.toSorted((a, b) => Number(affected.has(b)) - Number(affected.has(a)));
+  const shown = new Set(ranked.slice(0, MAX_SHOWN));
   return result.nodes.filter(({ id }) => shown.has(id)).map((node) => nodeOf(node, result, bins));
 }
 

@@ -246,7 +246,7 @@ export function partAt(map: MapData, part: MapPart, at: Micros): ComponentSnapsh
 /** The error rate from which a compact box reports errors. */
 const FAILING = 0.05;
 /** A compact box has no space for the leaders of more shards. */
-const MOST_LEADERS = 3;
+const MAX_LEADERS = 3;
 const SEVERITY: readonly Tone[] = ['bad', 'warn', 'lead', 'calm'];
 
 /** Summarises a component in one line, for a compact box. Its leaders follow its problem, unless there are several. */
@@ -255,8 +255,7 @@ export function healthAt(map: MapData, part: MapPart, at: Micros): NodeSnapshot 
   const nodes = part.nodes.filter((node) => isRunning(map, node, at));
   const leaders = nodes.filter((node) => phaseRank(phaseAt(node, at)) === 'leading');
   const [first] = leaders;
-  if (first === undefined || leaders.length > MOST_LEADERS || part.count === 1)
-    return conditionAt(map, part, nodes, at);
+  if (first === undefined || leaders.length > MAX_LEADERS || part.count === 1) return conditionAt(map, part, nodes, at);
   const condition = conditionAt(
     map,
     part,

@@ -31,9 +31,9 @@ import {
 import { acceptanceSection } from './warning-sections.ts';
 
 /** Returns the final metrics that each node knows, which are shown for every outcome. A summary has the hit rates. */
-function figureRows({ result }: RunEntry, hasSummary: boolean): Row[] {
-  const lines = nodeMetricRows(result).flatMap(({ node, figures }) => {
-    const shown = figures.filter(([name, value]) => value !== UNKNOWN && !(hasSummary && name === 'hit ratio'));
+function metricRows({ result }: RunEntry, hasSummary: boolean): Row[] {
+  const lines = nodeMetricRows(result).flatMap(({ node, metrics }) => {
+    const shown = metrics.filter(([name, value]) => value !== UNKNOWN && !(hasSummary && name === 'hit ratio'));
     const type = result.components?.find(({ instances }) => instances.includes(node))?.type ?? node;
     const label = node.startsWith(type) ? node : `${node} (${type})`;
     return shown.length === 0 ? [] : `${label}: ${shown.map(([name, value]) => `${name} = ${value}`).join(', ')}`;
@@ -199,7 +199,7 @@ export function runSections(entry: ReportEntry, hasSummary = false): readonly Se
   const replay = [literalBlock('seed', seedOf(entry) || []), literalBlock('replay', entry.replayCommand)];
   if (isBroken(entry)) return [plainSection('Error', literalBlock('error', entry.error.split('\n')), ...replay)];
   const { result } = entry;
-  const metrics = rowSection('Metrics', [...figureRows(entry, hasSummary), ...maelstromRows(result)]);
+  const metrics = rowSection('Metrics', [...metricRows(entry, hasSummary), ...maelstromRows(result)]);
   const acceptance =
     result.review && (hasSummary || result.review.failsStrict)
       ? [acceptanceSection(result.review, result.scenario)]

@@ -31,7 +31,7 @@ export const warningSection = ({ warnings }: WarningReview): Section => ({
 });
 
 /** The number of matched warnings that an entry lists. */
-const MOST_MATCHED = 5;
+const MAX_MATCHED = 5;
 
 /** Shows what an entry hides. If it accepts every cause, each line has the cause with which to narrow it. */
 function acceptedLines(entry: NonNullable<WarningReview['accepted']>[number], open: readonly Warning[]): string[] {
@@ -39,7 +39,7 @@ function acceptedLines(entry: NonNullable<WarningReview['accepted']>[number], op
   const name = `${code}${subject && ` of ${subject}`}${cause === undefined ? '' : ` (${cause})`}`;
   const absence = message === undefined ? ` (did not occur${hint(warningKey(entry), open.map(warningKey))})` : '';
   const lines = matched.map((one) => `matched${one.cause === cause ? '' : ` (cause: ${one.cause})`}: ${one.message}`);
-  const more = lines.splice(MOST_MATCHED).length;
+  const more = lines.splice(MAX_MATCHED).length;
   return [
     `${name}${absence}: ${oneLine(reason)}`,
     ...lines,

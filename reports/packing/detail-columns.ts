@@ -19,7 +19,7 @@ const HIGHEST_MARK = 2;
  * Longer numbers stay in the template. A double holds 15 digits exactly, and a fraction needs one of them to keep its
  * leading zeros.
  */
-const MOST_DIGITS = 15;
+const MAX_DIGITS = 15;
 
 /** The serialised templates: the text of each, and the predictor for each of its numbers. */
 export interface Templates {
@@ -60,11 +60,11 @@ function parse(text: string, numbers: number[]): string {
     }
     const digits = i - from;
     i--;
-    if (digits < MOST_DIGITS && from > 0 && text.charCodeAt(from - 1) === POINT) {
+    if (digits < MAX_DIGITS && from > 0 && text.charCodeAt(from - 1) === POINT) {
       // Prefix a 1 to preserve leading zeros.
       numbers.push(scale + number);
       template += text.slice(copied, from - 1) + FRACTION;
-    } else if (digits === 1 || (digits <= MOST_DIGITS && code !== ZERO)) {
+    } else if (digits === 1 || (digits <= MAX_DIGITS && code !== ZERO)) {
       numbers.push(number);
       template += text.slice(copied, from) + WHOLE;
     } else continue;

@@ -27,7 +27,7 @@ export interface PackedTrace {
 /** The kinds of rows that run a handler and can therefore cause other rows. */
 const EVENTS = ['deliver', 'timer', 'timeout', 'wake', 'boot', 'crash', 'restart', 'fault-begin', 'fault-end'];
 
-const MOST_UNDER_WAY = 8_000;
+const MAX_UNDER_WAY = 8_000;
 
 /** Upper bounds on the numbers of kinds and nodes, for building numeric keys. */
 const KINDS = 64;
@@ -137,7 +137,7 @@ class Expected {
     const place = this.underWay.indexOf(row);
     if (place >= 0) this.underWay.splice(place, 1);
     // Limit the cost of the linear search.
-    if (this.underWay.length > MOST_UNDER_WAY) this.underWay.length = 0;
+    if (this.underWay.length > MAX_UNDER_WAY) this.underWay.length = 0;
   }
 
   private labelKey(i: number): number {

@@ -12,7 +12,7 @@ import { DROPPED, type Scene } from './scene.ts';
 import type { Stage } from './stage.ts';
 
 /** With more visible messages, only those that led to a step get a label. */
-const MOST_LABELLED = 40;
+const MAX_LABELLED = 40;
 /** A line narrower than this, in px, is hard to match with a label. It gets one only if it led to a step. */
 const NARROW = 8;
 
@@ -39,7 +39,7 @@ export function drawLabels(canvas: Canvas, stage: Stage, { strips, messages }: V
   );
   labelPhases(labels, geometry, scene);
   for (const i of unnamed) if (isStrong(scene, i)) labelMessage(labels, geometry, stage, i);
-  if (messages.length > MOST_LABELLED) return;
+  if (messages.length > MAX_LABELLED) return;
   for (const i of unnamed) if (!isStrong(scene, i)) labelMessage(labels, geometry, stage, i);
 }
 

@@ -6,12 +6,12 @@ import { type Canvas, drawFolds, drawPhases, line } from './draw-lanes.ts';
 import { DELIVERED, DROPPED, type Messages, type Scene } from './scene.ts';
 
 /** More lines than this are unreadable and slow to draw. */
-const MOST_LINES = 6_000;
-const MOST_ARROWS = 900;
-const MOST_CROSSES = 250;
+const MAX_LINES = 6_000;
+const MAX_ARROWS = 900;
+const MAX_CROSSES = 250;
 
 /** Returns true if these messages are drawn as a density plot. */
-export const isDense = (visible: readonly number[]): boolean => visible.length > MOST_LINES;
+export const isDense = (visible: readonly number[]): boolean => visible.length > MAX_LINES;
 
 /** `past` flags the rows to highlight. Without it, all messages are drawn alike. Returns those that are not faded. */
 export function drawMessages(
@@ -52,7 +52,7 @@ export const isStrong = (scene: Scene, i: number): boolean =>
 function drawLines(canvas: Canvas, scene: Scene, visible: readonly number[], strength: number): void {
   const { context2d, palette, geometry } = canvas;
   const { messages, families } = scene;
-  const arrows = visible.length <= MOST_ARROWS;
+  const arrows = visible.length <= MAX_ARROWS;
   const opacity = Math.min(1, 160 / Math.max(1, visible.length));
   context2d.lineWidth = 1;
   context2d.save();
@@ -141,8 +141,8 @@ function drawDrops(canvas: Canvas, messages: Messages, visible: readonly number[
   context2d.lineWidth = 1.2;
   const short = geometry.laneHeight * 0.7;
   const dropped = visible.filter((i) => messages.fate[i] === DROPPED);
-  const crowded = dropped.length > MOST_CROSSES;
-  if (crowded) context2d.globalAlpha = Math.max(0.12, MOST_CROSSES / dropped.length);
+  const crowded = dropped.length > MAX_CROSSES;
+  if (crowded) context2d.globalAlpha = Math.max(0.12, MAX_CROSSES / dropped.length);
   for (const i of dropped) {
     const x1 = geometry.x(messages.sentAt[i] as number);
     const y1 = geometry.y(messages.from[i] as number);

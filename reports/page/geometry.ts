@@ -35,7 +35,7 @@ export interface Strip {
   readonly row: number;
 }
 
-const MOST_STRIPS = 4;
+const MAX_STRIPS = 4;
 
 export function stripsIn(page: PageData, view: View, { position, time }: Axis): readonly Strip[] {
   const labelWidth = (position(view.to) - position(view.from)) * 0.3;
@@ -45,7 +45,7 @@ export function stripsIn(page: PageData, view: View, { position, time }: Axis): 
   for (const fault of seen.toSorted((a, b) => a.at - b.at)) {
     let row = busyUntil.findIndex((until) => until < fault.at);
     if (row < 0) row = busyUntil.length;
-    if (row >= MOST_STRIPS) continue;
+    if (row >= MAX_STRIPS) continue;
     // Leave space for the label, which may be longer than the bar.
     busyUntil[row] = Math.max(fault.until, time(position(Math.max(fault.at, view.from)) + labelWidth));
     strips.push({ fault, row });

@@ -13,7 +13,7 @@ import type { Store } from './store.ts';
 const PLAYED_IN = 20_000;
 /** The limits for the height of a map that zooms: in px, and as a share of the window. */
 const LEAST_HEIGHT = 260;
-const MOST_HEIGHT = 0.75;
+const MAX_HEIGHT = 0.75;
 /** A map that fits at this scale is shrunk by the style sheet, and needs no zoom. */
 const LEGIBLE = 0.8;
 /** The scale down to which a map keeps flowing to the right on the first screen. */
@@ -142,7 +142,7 @@ export class MapPane {
     }
     if (this.#zoom !== undefined) {
       const fitted = frame.height * Math.min(1, room / frame.width);
-      figure.style.height = `${Math.ceil(Math.max(LEAST_HEIGHT, Math.min(frame.down ? Infinity : MOST_HEIGHT * innerHeight, tallest, fitted)))}px`;
+      figure.style.height = `${Math.ceil(Math.max(LEAST_HEIGHT, Math.min(frame.down ? Infinity : MAX_HEIGHT * innerHeight, tallest, fitted)))}px`;
       this.#zoom.viewport.setSize(Math.ceil(frame.width), Math.ceil(frame.height));
     }
     return frame;

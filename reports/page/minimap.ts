@@ -10,7 +10,7 @@ import type { Store } from './store.ts';
 
 const HEIGHT = 32;
 const STRIPS = 12;
-const MOST_ROWS = 4;
+const MAX_ROWS = 4;
 
 export interface MinimapParts {
   readonly stage: Stage;
@@ -52,7 +52,7 @@ export class Minimap {
     const x = (at: number): number => (at / page.end) * width;
     for (const [i, fault] of page.faults.filter(({ effective }) => effective).entries()) {
       context2d.fillStyle = palette[hueOf(fault.hue)];
-      context2d.fillRect(x(fault.at), (i % MOST_ROWS) * 3, Math.max(2, x(fault.until) - x(fault.at)), 2);
+      context2d.fillRect(x(fault.at), (i % MAX_ROWS) * 3, Math.max(2, x(fault.until) - x(fault.at)), 2);
     }
     this.#drawTraffic(context2d, palette, width);
     const box = { left: 0, right: width, top: STRIPS, bottom: HEIGHT, x };

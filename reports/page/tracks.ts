@@ -20,7 +20,7 @@ const RIGHT = 8;
 const TOP = 8;
 const BOTTOM = 20;
 /** The maximum number of distinct strings on an axis. */
-const MOST_TEXTS = 8;
+const MAX_TEXTS = 8;
 
 export class Tracks {
   readonly #engine: StateSource;
@@ -131,7 +131,7 @@ function levelsOf(points: Points): Levels {
 }
 
 function textLevels(texts: readonly string[]): Levels {
-  const shown = texts.slice(0, MOST_TEXTS);
+  const shown = texts.slice(0, MAX_TEXTS);
   const level = (place: number): number => (shown.length === 1 ? 0.5 : place / (shown.length - 1));
   return {
     of: (value) => level(Math.max(0, shown.indexOf(String(value)))),

@@ -21,7 +21,7 @@ const DISAGREES = '≠';
 const TOO_FEW = 'too few requests';
 const UNLIMITED = 'no limit';
 
-/** The figures are estimates, so they have at most three digits. */
+/** The metrics are estimates, so they have at most three digits. */
 const short = (value: number): string => number(Number(value.toPrecision(value < 10 ? 2 : 3)));
 export const times = (factor: number): string => `${short(factor)}×`;
 

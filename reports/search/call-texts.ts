@@ -65,7 +65,7 @@ export const untestedCalls = (calls: readonly CallCoverage[]): readonly Warning[
     });
   });
 
-const MOST_CALLS = 40;
+const MAX_CALLS = 40;
 const MARKS: Readonly<Record<string, string>> = { held: '✓', violated: '✗', undecided: '?' };
 
 /** Shows each call with a mark for each way, the violated ones first. */
@@ -80,7 +80,7 @@ function markLines(calls: readonly CallCoverage[]): readonly string[] {
     legend.slice(0, 4).join(', '),
     legend.slice(4).join(', '),
     numbers,
-    ...firstLines(lines, MOST_CALLS, 'more calls in the report'),
+    ...firstLines(lines, MAX_CALLS, 'more calls in the report'),
   ];
 }
 

@@ -43,11 +43,11 @@ import { triggerBlocks } from './trigger-table.ts';
 const TOLERANCES_HINT = 'other schedules may fail with less; search with --tolerances to measure that';
 
 /** The number of examples that the terminal shows in full. */
-const MOST_EXAMPLES = 3;
+const MAX_EXAMPLES = 3;
 /** The number of `accept` lines that it shows for one failure. */
-const MOST_ENTRIES = 3;
+const MAX_ENTRIES = 3;
 /** The lines of steps and evidence that its examples may have together, unless the first has more. */
-const MOST_LINES = 70;
+const MAX_LINES = 70;
 
 /** Beside a worse failure, missed SLOs are only a table in the terminal. */
 export function findingSections(groups: readonly GroupEntry[], search: SearchEntry): readonly Section[] {
@@ -55,7 +55,7 @@ export function findingSections(groups: readonly GroupEntry[], search: SearchEnt
   return groups.map((group, i) => {
     const { finding, steps = [], evidence = [] } = group.example;
     lines += steps.reduce((sum, { changes }) => sum + 1 + changes.length, evidence.length);
-    return findingSection(group, i === 0 || (i < MOST_EXAMPLES && lines <= MOST_LINES && !isSloMiss(finding)), search);
+    return findingSection(group, i === 0 || (i < MAX_EXAMPLES && lines <= MAX_LINES && !isSloMiss(finding)), search);
   });
 }
 
@@ -152,7 +152,7 @@ function acceptBlock({ entries, example: { finding } }: GroupEntry, summary: Sea
     );
   }
   // The last line is a comment, so that it can be pasted with the others.
-  const shown = firstLines(snippet.lines, MOST_ENTRIES, 'more in the search report').map((line, i) =>
+  const shown = firstLines(snippet.lines, MAX_ENTRIES, 'more in the search report').map((line, i) =>
     line === snippet.lines[i] ? line : `# ${line}`,
   );
   return { ...snippetBlock('accept', snippet), brief: [`${snippet.advice}:`, ...shown] };

@@ -107,7 +107,7 @@ const deviationsText = ({ deviations }: OrderFinding): string =>
   deviations.length === 0 ? 'fails in the default order, without deviations' : counted(deviations.length, 'deviation');
 
 const NO_REPRO_TEXT = 'no repro file, because the run ends with an error; repeat the search to reproduce it';
-const MOST_DEVIATIONS = 8;
+const MAX_DEVIATIONS = 8;
 
 function findingSection(
   { finding, replayCommand, page, pagePath }: OrderFindingEntry,
@@ -122,7 +122,7 @@ function findingSection(
     page,
     blocks: [
       textBlock(finding.message),
-      listBlock('order', order, firstLines(order, MOST_DEVIATIONS + 1)),
+      listBlock('order', order, firstLines(order, MAX_DEVIATIONS + 1)),
       replayCommand === undefined ? listBlock('replay', NO_REPRO_TEXT) : literalBlock('replay', replayCommand),
       literalBlock('report', page, [pagePath ?? []].flat()),
     ],

@@ -133,7 +133,7 @@ function sessionSection(load: SessionSummary): Section {
   return { ...plainSection(sessionsHeadline(load), routes, ...notes), remarks: [] };
 }
 
-const MOST_REASONS = 5;
+const MAX_REASONS = 5;
 
 function experimentSections(summary: SearchSummary): readonly Section[] {
   const { tested = [], untested = [], isUndecided, businessWrites } = summary.experiments ?? {};
@@ -143,7 +143,7 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
     : `tested no write${exception}`;
   const gapBlock = (label: string, ofData: boolean): Block => {
     const gaps = untested.filter(({ isData = false }) => isData === ofData);
-    const shown = firstLines(untestedTexts(gaps, truncatedList), MOST_REASONS, 'more reasons in the search report');
+    const shown = firstLines(untestedTexts(gaps, truncatedList), MAX_REASONS, 'more reasons in the search report');
     return listBlock(label, untestedTexts(gaps), shown);
   };
   const blocks = [

@@ -8,17 +8,17 @@ import type { GroupEntry, TriggerRow } from './failure-groups.ts';
 import { faultNoun } from './finding-text.ts';
 
 /** A trigger that was not isolated can have dozens of faults. Its repro has them all. */
-const MOST_FAULTS = 6;
+const MAX_FAULTS = 6;
 
 const faultsCell = ({ faults, texts }: TriggerRow): string =>
-  texts.length <= MOST_FAULTS
+  texts.length <= MAX_FAULTS
     ? faults
-    : `${texts.slice(0, MOST_FAULTS).join('; ')}; and ${texts.length - MOST_FAULTS} more`;
+    : `${texts.slice(0, MAX_FAULTS).join('; ')}; and ${texts.length - MAX_FAULTS} more`;
 
 /** The rows that the terminal shows. */
-const MOST_ROWS = 8;
+const MAX_ROWS = 8;
 /** A longer list of patterns says less than their number. */
-const MOST_PATTERNS = 3;
+const MAX_PATTERNS = 3;
 /** A longer first cell does not widen its column. */
 const COLUMN_WIDTH = 56;
 
@@ -28,13 +28,13 @@ export function triggerName({ name, texts, patterns, isRough, entry }: TriggerRo
   if (isRough)
     return `some of ${name.length <= COLUMN_WIDTH - 8 && patterns.length > 1 ? name : counted(entry.finding.schedule.length, 'fault')}`;
   if (exact !== '' && exact.length <= COLUMN_WIDTH) return exact;
-  if (patterns.length <= MOST_PATTERNS) return name;
-  return `${patterns.slice(0, MOST_PATTERNS - 1).join(' + ')} + ${patterns.length - MOST_PATTERNS + 1} more`;
+  if (patterns.length <= MAX_PATTERNS) return name;
+  return `${patterns.slice(0, MAX_PATTERNS - 1).join(' + ')} + ${patterns.length - MAX_PATTERNS + 1} more`;
 }
 
 /** Formats the first rows in two columns. `total` includes the rows that the caller has left out. */
 function aligned(rows: readonly (readonly [string, string])[], total = rows.length): readonly string[] {
-  const shown = rows.slice(0, total === MOST_ROWS + 1 ? total : MOST_ROWS);
+  const shown = rows.slice(0, total === MAX_ROWS + 1 ? total : MAX_ROWS);
   const width = Math.max(0, ...shown.map(([{ length }]) => length).filter((length) => length <= COLUMN_WIDTH));
   const lines = shown.map(([first, second]) => `${first.padEnd(width)}  ${second}`);
   return total > shown.length ? [...lines, `and ${total - shown.length} more in the search report`] : lines;
@@ -54,7 +54,7 @@ const distinct = (texts: readonly string[]): readonly string[] => [...new Set(te
 
 function placeOf({ targets }: TriggerRow): string {
   const components = distinct(targets.map(({ component }) => component));
-  return components.length === 0 || components.length > MOST_PATTERNS ? 'several components' : components.join(', ');
+  return components.length === 0 || components.length > MAX_PATTERNS ? 'several components' : components.join(', ');
 }
 
 /** Lists for each component the kinds of fault under which an SLO is missed. */

@@ -14,17 +14,17 @@ export const remedyOption = ({ param, value }: Remedy): string => `-p ${quoted(`
 
 /** Returns the price of a change, what it gives up, and the limits of its confirmation. */
 export function remedyDetails({ after, kind, givesUp, caveats, outlastsUs }: Remedy, before: Price): readonly string[] {
-  const figure = (name: string, key: keyof Price, format: (value: number) => string): string => {
+  const metric = (name: string, key: keyof Price, format: (value: number) => string): string => {
     const [from, to] = [before, after].map((price) => format(price[key]));
     return from === to ? `${name} ${to}` : `${name} ${from} → ${to}`;
   };
   const price = [
-    figure('completed requests', 'completed', grouped),
-    ...(before.workDone + after.workDone > 0 ? [figure('work done', 'workDone', grouped)] : []),
-    figure('errors', 'errorRate', percent),
-    figure('p99', 'p99Us', length),
-    figure('instances', 'instances', grouped),
-    ...(before.cost === after.cost ? [] : [figure('cost', 'cost', number)]),
+    metric('completed requests', 'completed', grouped),
+    ...(before.workDone + after.workDone > 0 ? [metric('work done', 'workDone', grouped)] : []),
+    metric('errors', 'errorRate', percent),
+    metric('p99', 'p99Us', length),
+    metric('instances', 'instances', grouped),
+    ...(before.cost === after.cost ? [] : [metric('cost', 'cost', number)]),
   ];
   const fitsLoad = (kind === 'tuned' || kind === 'capacity') && outlastsUs === undefined;
   const sizing = fitsLoad ? ' The number is sized for this load.' : '';

@@ -19,10 +19,10 @@ import { isQueue } from '../../explain/facts/queue-gauge.ts';
 
 /** The minimum number of operations in a bucket for its percentiles to be plotted. */
 const ENOUGH_OPERATIONS = 200;
-const MOST_BUCKETS = 120;
+const MAX_BUCKETS = 120;
 const FEWEST_BUCKETS = 8;
-const MOST_POINTS = 4_000;
-const MOST_QUEUES = 6;
+const MAX_POINTS = 4_000;
+const MAX_QUEUES = 6;
 
 type Column = readonly (number | null)[];
 
@@ -114,7 +114,7 @@ const binsThrough = (end: Micros, width: Micros): Bins => ({ width, count: Math.
  */
 function latencyWidth(operations: readonly Operation[], end: Micros): Micros {
   const times = operations.map((op) => op.completedAt);
-  for (let width = niceWidth(end / MOST_BUCKETS); end / width >= FEWEST_BUCKETS; width = niceWidth(width + 1)) {
+  for (let width = niceWidth(end / MAX_BUCKETS); end / width >= FEWEST_BUCKETS; width = niceWidth(width + 1)) {
     const counts = countsIn(binsThrough(end, width), times);
     const thick = counts.filter((count) => count >= ENOUGH_OPERATIONS).reduce((sum, count) => sum + count, 0);
     if (operations.length > 0 && thick >= operations.length * 0.8) return width;
@@ -130,7 +130,7 @@ function latencyOf(operations: readonly Operation[], end: Micros): LatencySeries
   const quantiles = buckets.map((bucket) => (bucket.length < ENOUGH_OPERATIONS ? undefined : histogramOf(bucket)));
   const column = (q: number): Column => quantiles.map((histogram) => histogram?.quantile(q) ?? null);
   const thin = buckets.filter((bucket) => bucket.length < ENOUGH_OPERATIONS).flat();
-  const every = Math.ceil(thin.length / MOST_POINTS);
+  const every = Math.ceil(thin.length / MAX_POINTS);
   const points = thin.filter((_, i) => i % every === 0);
   const gaveUp = operations.filter((op) => op.outcome === 'info' && op.completedAt < NEVER);
   return {
@@ -142,7 +142,7 @@ function latencyOf(operations: readonly Operation[], end: Micros): LatencySeries
     max: column(1),
     points: points.map((op) => [op.completedAt, Math.max(1, op.completedAt - latencyStart(op))] as const),
     pointsOmitted: thin.length - points.length,
-    timeouts: gaveUp.slice(0, MOST_POINTS).map((op) => op.completedAt),
+    timeouts: gaveUp.slice(0, MAX_POINTS).map((op) => op.completedAt),
   };
 }
 
@@ -187,17 +187,17 @@ function levelsOf({ metrics }: RunResult): readonly LevelChart[] {
 function levelChart(title: string, unit: string, gauges: readonly Gauge[], share = false): LevelChart {
   const height = ({ max, mean, capacity = 1 }: Gauge): number => (share ? mean / capacity : max);
   const ranked = gauges.toSorted((a, b) => height(b) - height(a));
-  const series = ranked.slice(0, MOST_QUEUES).map((gauge) => levelLine(gauge, share));
+  const series = ranked.slice(0, MAX_QUEUES).map((gauge) => levelLine(gauge, share));
   return { title, unit, share, series, omitted: ranked.length - series.length };
 }
 
 /** The maximum number of buckets that a chart can show distinctly. */
-const MOST_LEVELS = 256;
+const MAX_LEVELS = 256;
 
 function levelLine({ scope, name, capacity = 1, series }: Gauge, share: boolean): LevelLine {
   const { bucketUs = 1, values = [], max = [] } = series ?? {};
   const levels = share ? values.map((level) => level / capacity) : max;
-  const merged = Math.max(1, Math.ceil(levels.length / MOST_LEVELS));
+  const merged = Math.max(1, Math.ceil(levels.length / MAX_LEVELS));
   const merge = (part: readonly number[]): number =>
     share ? part.reduce((sum, level) => sum + level, 0) / part.length : Math.max(...part);
   const shown = Array.from({ length: Math.ceil(levels.length / merged) }, (_, i) =>

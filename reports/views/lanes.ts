@@ -22,7 +22,7 @@ export interface Lane {
 /** More lanes than this may not fit on the first screen, so those of the steps come first. */
 const LANES_IN_VIEW = 14;
 /** The maximum number of lanes. The most relevant nodes are kept. */
-const MOST_LANES = 48;
+const MAX_LANES = 48;
 
 export function lanesOf(result: RunResult, steps: readonly Step[], at: Micros): readonly Lane[] {
   const clients = new Set(result.operations.map((op) => clientNodeOf(op)));
@@ -99,7 +99,7 @@ export function bandNodes(fault: FaultOutcome, result: RunResult): readonly stri
 }
 
 function shown(result: RunResult, steps: readonly Step[]): RunResult['nodes'] {
-  if (result.nodes.length <= MOST_LANES) return result.nodes;
+  if (result.nodes.length <= MAX_LANES) return result.nodes;
   const verdict = leadingVerdict(result);
   const concerned = [
     ...stepNodes(result, steps),
@@ -108,6 +108,6 @@ function shown(result: RunResult, steps: readonly Step[]): RunResult['nodes'] {
     ...result.faults.flatMap((fault) => (fault.effects > 0 ? fault.nodes : [])),
     ...result.nodes.map((node) => node.id),
   ];
-  const kept = new Set([...new Set(concerned.filter((node) => node !== ''))].slice(0, MOST_LANES));
+  const kept = new Set([...new Set(concerned.filter((node) => node !== ''))].slice(0, MAX_LANES));
   return result.nodes.filter((node) => kept.has(node.id));
 }

@@ -18,7 +18,7 @@ export interface LatencyHistogram {
   readonly p99: Micros;
 }
 
-const MOST_OPERATIONS = 4;
+const MAX_OPERATIONS = 4;
 const BARS = 40;
 /** The minimum sample size. With fewer samples, a histogram adds nothing to the table. */
 const FEWEST = 30;
@@ -34,7 +34,7 @@ export function latencyHistograms(operations: readonly Operation[]): readonly La
   return [...byName]
     .filter(([, took]) => took.length >= FEWEST)
     .sort((a, b) => b[1].length - a[1].length)
-    .slice(0, MOST_OPERATIONS)
+    .slice(0, MAX_OPERATIONS)
     .map(([f, took]) => histogramOf(f, took));
 }
 

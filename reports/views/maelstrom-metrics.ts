@@ -9,17 +9,17 @@ export interface MaelstromMetric {
   readonly meaning: string;
 }
 
-type Figures = ReadonlyMap<string, number | null>;
+type MetricValues = ReadonlyMap<string, number | null>;
 
-/** The node that holds the figures of a Maelstrom test, and a figure that every finished test has. */
+/** The node that holds the metrics of a Maelstrom test, and a metric that every finished test has. */
 const CLIENTS = 'clients';
 const SERVER_MESSAGES = 'server msgs per op';
 
 interface Group {
   readonly name: string;
   readonly meaning: string;
-  /** Each figure's name, and its text with `#` in the place of the value. */
-  readonly parts: readonly (readonly [figure: string, text: string])[];
+  /** Each metric's name, and its text with `#` in the place of the value. */
+  readonly parts: readonly (readonly [metric: string, text: string])[];
 }
 
 const GROUPS: readonly Group[] = [
@@ -46,21 +46,21 @@ const GROUPS: readonly Group[] = [
   },
 ];
 
-const figuresOf = ({ metrics }: Pick<RunResult, 'metrics'>): Figures =>
+const valuesOf = ({ metrics }: Pick<RunResult, 'metrics'>): MetricValues =>
   new Map((metrics.figures ?? []).flatMap(({ scope, name, value }) => (scope === CLIENTS ? [[name, value]] : [])));
 
 /** Returns no metrics for other runs, and for a test that stopped early. */
 export function maelstromMetrics(result: RunResult): readonly MaelstromMetric[] {
-  const figures = figuresOf(result);
-  if (!isMaelstromRun(result) || !figures.has(SERVER_MESSAGES)) return [];
+  const values = valuesOf(result);
+  if (!isMaelstromRun(result) || !values.has(SERVER_MESSAGES)) return [];
   const groups = GROUPS.map(({ name, meaning, parts }) => {
-    const texts = parts.flatMap(([figure, text]) => {
-      const value = figures.get(figure) ?? null;
+    const texts = parts.flatMap(([metric, text]) => {
+      const value = values.get(metric) ?? null;
       return value === null ? [] : text.replace('#', numberText(value));
     });
     return { name, meaning, value: texts.join(' · ') };
   });
-  const availability = figures.get('availability') ?? 0;
+  const availability = values.get('availability') ?? 0;
   return [
     ...groups.filter(({ value }) => value !== ''),
     {

@@ -6,7 +6,7 @@ import { isMaelstromRun } from '../../explain/facts/maelstrom-run.ts';
 export interface NodeMetricRows {
   readonly node: string;
   /** The node's metrics, sorted by name. */
-  readonly figures: readonly (readonly [name: string, value: string])[];
+  readonly metrics: readonly (readonly [name: string, value: string])[];
 }
 
 /** The value of a metric that the run has no data for. */
@@ -17,13 +17,13 @@ export function nodeMetricRows(result: RunResult): readonly NodeMetricRows[] {
   if (isMaelstromRun(result)) return [];
   const nodes = new Map<string, [string, string][]>();
   for (const { scope, name, value } of result.metrics.figures ?? []) {
-    const figures = nodes.get(scope) ?? [];
-    nodes.set(scope, figures);
-    figures.push([name, value === null ? UNKNOWN : figureText(value)]);
+    const metrics = nodes.get(scope) ?? [];
+    nodes.set(scope, metrics);
+    metrics.push([name, value === null ? UNKNOWN : valueText(value)]);
   }
-  return [...nodes].map(([node, figures]) => ({ node, figures }));
+  return [...nodes].map(([node, metrics]) => ({ node, metrics }));
 }
 
 /** Rounds to three significant digits, or to an integer from 1,000 upwards. */
-const figureText = (value: number): string =>
+const valueText = (value: number): string =>
   Math.abs(value) >= 1_000 ? grouped(Math.round(value)) : String(Number(value.toPrecision(3)));

@@ -33,7 +33,7 @@ export interface StateStrips {
   readonly omitted: number;
 }
 
-const MOST_STRIPS = 12;
+const MAX_STRIPS = 12;
 const COLUMNS = 500;
 /** The approximate number of buckets into which a gate's counters are aggregated. */
 const GATE_BUCKETS = 100;
@@ -76,7 +76,7 @@ export function stateStrips(metrics: MetricsJson, end: Micros): StateStrips {
   const strips = [...marked, ...gateStrips(metrics, end)].filter(({ spans }) => spans.length > 0);
   const activityOf = ({ shares }: StateStrip): number => Math.max(...shares.map(({ state }) => rank(state)));
   const ranked = strips.toSorted((a, b) => activityOf(b) - activityOf(a));
-  const kept = new Set(ranked.slice(0, MOST_STRIPS));
+  const kept = new Set(ranked.slice(0, MAX_STRIPS));
   return { strips: strips.filter((strip) => kept.has(strip)), omitted: strips.length - kept.size };
 }
 

@@ -223,7 +223,7 @@ const LAST_WITHOUT = {
   synchronousStandbyBlocks: Behaviour.v0_7,
   /** A rejection that a call expects is not a failure. */
   expectedRejections: Behaviour.v0_7,
-  /** Presets have the settings that are marked `isSince08`. */
+  /** Presets have the settings that are marked `isAbsentFromOldRepros`. */
   laterPresetSettings: Behaviour.v0_7,
   /** A replicated store whose first primary would outlast the warm-up starts with one. */
   immediatePrimary: Behaviour.v0_7,

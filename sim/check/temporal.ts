@@ -22,7 +22,7 @@ interface Lapse {
   results: { readonly at: Micros; readonly result: PredicateResult }[];
 }
 
-const MOST_RESULTS = 1_000;
+const MAX_RESULTS = 1_000;
 
 /**
  * Adds a result, and at times drops those that cannot explain a violation. That needs the times of the faults, so a pilot run
@@ -35,7 +35,7 @@ function addResult(
   dueAt: (lapse: Lapse, healedAt: Micros) => Micros,
 ): void {
   if (!isSameData(lapse.results.at(-1)?.result, result)) lapse.results.push({ at: view.now, result });
-  if (lapse.results.length <= MOST_RESULTS) return;
+  if (lapse.results.length <= MAX_RESULTS) return;
   const healedAt = view.expectsFaults?.() === true ? undefined : view.healedAt;
   const from = healedAt === undefined ? Infinity : resumedAt(view, healedAt);
   lapse.results = [{ at: lapse.from, result: resultAt(lapse, dueAt(lapse, from)) }];

@@ -11,7 +11,7 @@ import type { Choice, Choices } from '../trace/exercise-record.ts';
 const WAITS = ['none', 'microtasks', 'short', 'round', 'long'] as const;
 type WaitKind = (typeof WAITS)[number];
 
-export const MOST_MICROTASKS = 8;
+export const MAX_MICROTASKS = 8;
 /** The longest generated wait, in its unit. */
 const LONGEST_WAIT = 3;
 
@@ -67,7 +67,7 @@ export class Chooser {
     const kinds = this.style(`waits of ${purpose}`, (own): WaitKind[] => [own.pick(WAITS), own.pick(WAITS)]);
     const kind = random.pick(kinds);
     if (kind === 'none') return 0;
-    if (kind === 'microtasks') return -random.between(1, MOST_MICROTASKS);
+    if (kind === 'microtasks') return -random.between(1, MAX_MICROTASKS);
     const share = kind === 'round' ? random.pick([0.5, 1, 2]) : random.next() * (kind === 'short' ? 0.5 : LONGEST_WAIT);
     return Math.max(1, Math.ceil(unit * share));
   }

@@ -11,7 +11,7 @@ import { describeValue } from './values.ts';
 import { after, microtaskText } from './waits.ts';
 
 /** Code may poll or retry without a delay of its own. After this many uses, each therefore takes some time. */
-const MOST_GENERATED = 2_000;
+const MAX_GENERATED = 2_000;
 
 /** The part of a run in which a fake is used. Fakes fail only during the workload, and are slow only until it has ended. */
 export interface Stage {
@@ -151,7 +151,7 @@ export class Dependency {
   private timingOf(name: string, { isRemote = false }: Method): Timing {
     const { chooser, stage } = this.context;
     const { fails = true } = this.options;
-    if (stage.uses > MOST_GENERATED) return { wait: calmWait(chooser) };
+    if (stage.uses > MAX_GENERATED) return { wait: calmWait(chooser) };
     if (stage.phase === 'calm') return (chooser.calm[name] = { wait: calmWait(chooser) });
     const isSpared = this.health?.isSpared === true;
     const wait = (random: RandomStream): number | undefined =>

@@ -18,7 +18,7 @@ import { describeValue } from './values.ts';
 export const LARGEST_LIMIT = 100;
 /** `Date.now()` has whole milliseconds, so a correct class can be early by less than one. */
 export const ROUNDING: Micros = ms(1) - 1;
-const MOST_NAMED = 4;
+const MAX_NAMED = 4;
 const SLOWEST_RATE = 0.001;
 
 const limitOf = (value: number, field: string): number =>
@@ -59,7 +59,7 @@ function checkConcurrency(journal: Journal, dependency: Dependency, limit: numbe
       guarantee.observed ??= () => `at most ${peak} ran at once`;
       if (running.length <= limit) return;
       const others = running.filter((one) => one !== use).map(({ span }) => journal.labelOf(span));
-      const who = others.length > MOST_NAMED ? `${others.length} others` : others.join(' and ');
+      const who = others.length > MAX_NAMED ? `${others.length} others` : others.join(' and ');
       const sentence = `${journal.labelOf(use.span)} starts while ${who} ${others.length === 1 ? 'is' : 'are'} running`;
       guarantee.violate({ kind: 'too many at once', sentence, span: use.span });
     },

@@ -32,7 +32,7 @@ const STORE: OptionFields<StoreOptions> = { ...SHARED, reads: true, writes: true
 const SWITCHES = ['fails', 'synchronous', 'callback', 'perKey', 'inOrder'] as const;
 
 /** It bounds memory if the titles contain data. */
-const MOST_CHECKS = 200;
+const MAX_CHECKS = 200;
 
 export class Toolkit {
   readonly dependencies: Dependency[] = [];
@@ -172,11 +172,11 @@ export class Toolkit {
         plainCopy(condition),
         'its value: call or await it first',
       );
-    if (!this.passes.has(text) && this.passes.size >= MOST_CHECKS)
+    if (!this.passes.has(text) && this.passes.size >= MAX_CHECKS)
       throw new ConfigError(
         'the text of t.check',
         text,
-        `at most ${MOST_CHECKS} different ones: use a constant, without values`,
+        `at most ${MAX_CHECKS} different ones: use a constant, without values`,
       );
     const guarantee = journal.guarantee(text);
     this.passes.set(text, (this.passes.get(text) ?? 0) + 1);

@@ -2,7 +2,7 @@
 import { isObject } from '../base/objects.ts';
 import { oneLine, truncate } from '../base/text.ts';
 
-const MOST_FIELDS = 1_000;
+const MAX_FIELDS = 1_000;
 const DEEPEST = 6;
 const LONGEST_VALUE = 60;
 const LONGEST_ERROR = 160;
@@ -14,7 +14,7 @@ function isPlain(value: object): boolean {
 }
 
 /** Returns a copy as plain data. An instance, such as a connection, becomes the name of its class. */
-export function plainCopy(value: unknown, budget = { fields: MOST_FIELDS }, depth = 0): unknown {
+export function plainCopy(value: unknown, budget = { fields: MAX_FIELDS }, depth = 0): unknown {
   if (typeof value === 'function') return '[function]';
   if (typeof value === 'symbol' || typeof value === 'bigint') return String(value);
   if (!isObject(value)) return value;
@@ -23,7 +23,7 @@ export function plainCopy(value: unknown, budget = { fields: MOST_FIELDS }, dept
     budget.fields--;
     return plainCopy(field, budget, depth + 1);
   };
-  if (Array.isArray(value)) return Array.from(value.slice(0, MOST_FIELDS), copy);
+  if (Array.isArray(value)) return Array.from(value.slice(0, MAX_FIELDS), copy);
   if (!isPlain(value)) return `[${value.constructor?.name || 'object'}]`;
   const fields = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([, { enumerable }]) => enumerable);
   return Object.fromEntries(fields.map(([name, field]) => [name, copy(field.value)]));

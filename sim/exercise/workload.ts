@@ -9,7 +9,7 @@ import { durationText, ms } from '../base/time.ts';
 import type { RandomStream } from '../random/stream.ts';
 import type { Choices } from '../trace/exercise-record.ts';
 import type { Calls, NamedAction } from './calls.ts';
-import { MOST_MICROTASKS, type Chooser } from './chooser.ts';
+import { MAX_MICROTASKS, type Chooser } from './chooser.ts';
 import type { Context } from './dependency.ts';
 import { after, microtaskText, sleep } from './waits.ts';
 
@@ -21,7 +21,7 @@ export const USUAL_CALLS = 24;
 const LONGEST_AWAIT = 10;
 const CLOCK_STEPS = 2;
 /** The place in a queue up to which a cancellation can meet the hand-over of a slot. */
-const MOST_ENDS = 4;
+const MAX_ENDS = 4;
 
 /** The choice `call N`. Times are in milliseconds since the end of `setUp`. */
 type CallChoice = {
@@ -204,6 +204,6 @@ function chooseTime(chooser: Chooser, random: RandomStream, last: Step | undefin
 function chooseCancellation(chooser: Chooser, random: RandomStream): CallChoice {
   if (!random.chance(chooser.style('cancellations', (own) => own.pick([0, 0.2, 0.6])))) return {};
   if (random.chance(chooser.style('hand-overs', (own) => own.pick([0, 0.3, 0.9]))))
-    return { ends: random.between(1, MOST_ENDS), cancel: 0 - random.int(MOST_MICROTASKS + 1) };
+    return { ends: random.between(1, MAX_ENDS), cancel: 0 - random.int(MAX_MICROTASKS + 1) };
   return { cancel: random.chance(0.1) ? 'before' : chooser.wait('cancellations', random) };
 }

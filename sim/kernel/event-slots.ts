@@ -40,7 +40,7 @@ export const ELSEWHERE = -1;
 const HAS_PAYLOAD = 256;
 
 /** `rejuvenate` copies at most this many payloads. */
-const MOST_COPIED = 4096;
+const MAX_COPIED = 4096;
 
 export const slotOf = (handle: EventHandle): number => handle & SLOT_MASK;
 
@@ -130,8 +130,8 @@ export class EventSlots {
    * are mostly new objects, and V8's write barrier is slow when one is stored in an object of the old generation.
    */
   rejuvenate(): number {
-    if (this.used <= MOST_COPIED) this.payloads = this.payloads.slice();
-    return 256 + 4 * Math.min(this.used, MOST_COPIED);
+    if (this.used <= MAX_COPIED) this.payloads = this.payloads.slice();
+    return 256 + 4 * Math.min(this.used, MAX_COPIED);
   }
 
   /** Returns true if the handle's event is still pending. */

@@ -26,7 +26,7 @@ import { digestOf, finalFieldsOf } from './digest-of.ts';
 import type { Trace } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
 import { assertConserved } from '../world/conservation.ts';
-import { measureFigures } from '../world/node-metrics.ts';
+import { measureNodeMetrics } from '../world/node-metrics.ts';
 import type { World } from '../world/world.ts';
 import type { ChosenOrder } from '../world/director.ts';
 import { scenarioWarnings, warningsOf } from './warnings.ts';
@@ -66,7 +66,7 @@ export function conclude(
   const { sent, duplicated, delivered, dropped, inFlight } = world.network;
   keepCost(world, engine);
   injector.sightings.lookAround();
-  if (!run.isAborted) measureFigures(world);
+  if (!run.isAborted) measureNodeMetrics(world);
   const measured = world.metrics.toJSON();
   if (!run.isAborted) assertConserved(world, measured);
   const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts, rerun)) ?? []);

@@ -23,7 +23,7 @@ import type { Scenario } from './scenario.ts';
 /** It is a mistake in the scenario, and no finding. */
 export class LastingStateError extends SimulationError {}
 
-const MOST_ACTIONS = 20_000;
+const MAX_ACTIONS = 20_000;
 const LONGEST_TEXT = 160;
 
 interface Usage {
@@ -59,7 +59,7 @@ export class ActionLog implements AsyncObserver {
   readonly changedGlobals: Globals = new Map();
 
   acted(node: Node, action: string, data: unknown): void {
-    if (this.entries.length >= MOST_ACTIONS) return;
+    if (this.entries.length >= MAX_ACTIONS) return;
     const { guards, now } = node.world;
     guards.isObserving = true;
     const fields = data === undefined ? [] : stateFields('', data);

@@ -23,7 +23,7 @@ const LEAST_ADDED: Micros = s(30);
 /** The second adds this multiple of that time. Goodput must be back before its last part, so that flapping is no recovery. */
 const MULTIPLE = 5;
 /** A system that is still down after this number of events gets no second run. */
-const MOST_EVENTS = 500_000;
+const MAX_EVENTS = 500_000;
 /** A fault that never heals may cost capacity, so it fails the run only if goodput stays below this share of its baseline. */
 const DOWN = { name: 'goodput is not down', share: 0.1 } as const;
 
@@ -91,7 +91,7 @@ function observeLonger({ end, healedAt = end }: RunView, isPermanent: boolean, r
   const first = observe(end + added, SHORTEST_OUTAGE);
   if (first.recovery?.status !== 'violated') return first;
   const staysLow = timeOf(first.recovery) === undefined;
-  if (staysLow && (first.outage?.status === 'held' || first.events > MOST_EVENTS)) return first;
+  if (staysLow && (first.outage?.status === 'held' || first.events > MAX_EVENTS)) return first;
   const within = Math.floor((end - healedAt + (MULTIPLE - 1) * added) / s(1)) * s(1);
   const second = observe(end + MULTIPLE * added, within);
   // A client that was blocked may finish its load too quickly for a measurement.

@@ -40,8 +40,8 @@ interface Wait {
   readonly seen: Map<string, Set<string>>;
 }
 
-const MOST_KEPT = 200;
-const MOST_LISTED = 8;
+const MAX_KEPT = 200;
+const MAX_LISTED = 8;
 
 export const isStatedByStep = ({ after, until }: Fault): boolean => after !== undefined || until !== undefined;
 
@@ -233,7 +233,7 @@ function noteInstead({ wanted, seen }: Wait, step: NodeStep): void {
   if (!isByNode(wanted, step)) return;
   for (const { verb, name } of step.actions) {
     const names = seen.get(verb) ?? new Set();
-    if (names.size < MOST_KEPT) seen.set(verb, names.add(name));
+    if (names.size < MAX_KEPT) seen.set(verb, names.add(name));
   }
 }
 
@@ -250,8 +250,8 @@ function missText({ wanted, matches, seen }: Wait, since: Micros): string {
   const close = nearest(name, [...new Set(all.map(({ one }) => one))]);
   const rank = ({ other, one }: (typeof all)[number]): number => 2 * Number(one === close) + Number(other === verb);
   const listed = all.toSorted((a, b) => rank(b) - rank(a)).map(({ other, one }) => `${other}: ${one}`);
-  const more = listed.length > MOST_LISTED ? ' and others' : '';
+  const more = listed.length > MAX_LISTED ? ' and others' : '';
   const instead =
-    listed.length === 0 ? '' : `; the nearest steps were ${listed.slice(0, MOST_LISTED).join(', ')}${more}`;
+    listed.length === 0 ? '' : `; the nearest steps were ${listed.slice(0, MAX_LISTED).join(', ')}${more}`;
   return `there was no step in which ${who} ${what}${instead}`;
 }

@@ -16,7 +16,7 @@ export type RunUntil = (end: Micros) => RunResult | undefined;
 /** It is enough for two heartbeats of 30 s and a reconnect. */
 const SETTLING = s(70);
 /** A probe that gets no answer is followed by a time-out. */
-const MOST_RUNS = 2;
+const MAX_RUNS = 2;
 
 const AS_CHECK = 'To make this a failure, state a deadline, with eventually or with `within` of converges';
 
@@ -59,7 +59,7 @@ export function afterSlowConnections(verdicts: readonly Verdict[], run: Ended): 
 
 function longerRun(runUntil: RunUntil, first: Micros, suspects: readonly Verdict[]): RunResult | undefined {
   let result = runUntil(first);
-  for (let runs = 1; runs < MOST_RUNS && result?.connectionsDueAt !== undefined; runs++) {
+  for (let runs = 1; runs < MAX_RUNS && result?.connectionsDueAt !== undefined; runs++) {
     const { verdicts, connectionsDueAt: dueAt } = result;
     if (suspects.every(({ check }) => verdicts.some((one) => one.check === check && one.status === 'held'))) break;
     result = runUntil(settledAfter(dueAt)) ?? result;

@@ -6,7 +6,7 @@ import type { BodyPart } from './frames.ts';
 export const NO_BODY: BodyPart = { body: new Uint8Array(0), isLast: true };
 
 /** A stream that needs no time, and never ends, would keep its turn from ending. */
-const MOST_CHUNKS_IN_TURN = 1_000;
+const MAX_CHUNKS_IN_TURN = 1_000;
 /** The time between such turns, in µs. */
 const FULL_WINDOW = 1_000;
 
@@ -50,7 +50,7 @@ export function sendBody(loop: NodeLoop, stream: ReadableStream | null, sink: Bo
       // As in `node:http`, a chunk may be a string.
       chunks.push(Buffer.from(next.value as Uint8Array));
       flushSoon();
-      if (chunks.length >= MOST_CHUNKS_IN_TURN) await loop.wait(new Delay(FULL_WINDOW));
+      if (chunks.length >= MAX_CHUNKS_IN_TURN) await loop.wait(new Delay(FULL_WINDOW));
     }
   };
   const finish = (result: NonNullable<typeof outcome>): void => {

@@ -8,7 +8,7 @@ import { exchange, networkError, type Outgoing, type Received } from './exchange
 import { exchangeThroughModel } from './through-models.ts';
 import type { WebNode } from './web-node.ts';
 
-const MOST_REDIRECTS = 20;
+const MAX_REDIRECTS = 20;
 const REDIRECTS = new Set([301, 302, 303, 307, 308]);
 const BODY_HEADERS = ['content-encoding', 'content-language', 'content-location', 'content-type', 'content-length'];
 const CREDENTIALS = ['authorization', 'proxy-authorization', 'cookie'];
@@ -55,7 +55,7 @@ async function follow(
       return responseOf(received, outgoing, redirects > 0 ? url : undefined);
     if (received.body instanceof ReadableStream) await received.body.cancel().catch(() => undefined);
     if (redirect === 'error' || location === undefined) throw networkError('unexpected redirect');
-    if (redirects === MOST_REDIRECTS) throw networkError('redirect count exceeded');
+    if (redirects === MAX_REDIRECTS) throw networkError('redirect count exceeded');
     outgoing = redirected(outgoing, received, location);
     signal?.throwIfAborted();
   }

@@ -17,7 +17,7 @@ export interface ConnectionSettings {
 
 const HOSTS = 'asyncNodes.hosts';
 const HOST_NAME = /^([^\s/:?#@*]+|\[[\da-f:]+\])(:\d+)?$/;
-const MOST_LISTED = 10;
+const MAX_LISTED = 10;
 
 function positive(given: Duration, field: string): Micros {
   const length = parseDuration(given, field);
@@ -84,7 +84,7 @@ export class Web {
     const models = this.world.nodes.filter((node) => asyncTraitsOf(node) === undefined);
     const nodes = [...this.servers, ...models].map(({ id }) => id);
     const served = [...nodes, ...[...this.hosts].flatMap(([name, id]) => (id && nodes.includes(id) ? name : []))];
-    const list = served.length === 0 ? 'none is so far' : `these are: ${served.slice(0, MOST_LISTED).join(', ')}`;
+    const list = served.length === 0 ? 'none is so far' : `these are: ${served.slice(0, MAX_LISTED).join(', ')}`;
     const isNode = this.world.find(hostname) !== undefined;
     const alias = isNode ? '' : ` pass { hosts: { '${hostname}': '${nodes[0] ?? '<node>'}' } } to asyncNodes,`;
     const remedy = `Call node.serve on its node,${alias} or declare it unreachable with { hosts: { '${hostname}': false } }`;

@@ -27,7 +27,7 @@ export interface ClockOptions {
 export type ClockTurn = readonly [at: Micros, monotonic: number, wall: number, rate: number, wallRate: number];
 
 /** The maximum number of changes kept. Beyond it, every second one is dropped. */
-const MOST_TURNS = 2_048;
+const MAX_TURNS = 2_048;
 
 /** A piecewise linear clock. */
 class Segment {
@@ -212,6 +212,6 @@ export class NodeClock {
     if (turns.at(-1)?.[0] === now) turns.pop();
     const wall = wallSegment.read(now) + this.affectedReads;
     turns.push([now, monotonicSegment.read(now), wall, monotonicSegment.rate, wallSegment.rate]);
-    if (turns.length > MOST_TURNS) for (let i = 1; i < turns.length; i++) turns.splice(i, 1);
+    if (turns.length > MAX_TURNS) for (let i = 1; i < turns.length; i++) turns.splice(i, 1);
   }
 }

@@ -9,7 +9,7 @@ import type { World } from './world.ts';
  * Records each node's figures in the run's metrics, and changes nothing else.
  * @throws SimulationError if a value is neither finite nor undefined.
  */
-export function measureFigures({ nodes, metrics }: World): void {
+export function measureNodeMetrics({ nodes, metrics }: World): void {
   for (const node of nodes) {
     const { id, actor, state, status } = node;
     const { spec } = actor;

@@ -1,14 +1,14 @@
 /** Tracks the operations that a client has invoked and not completed. */
 
 /** An array is faster than a Set for the few open operations that a client usually has. */
-const MOST_IN_ARRAY = 64;
+const MAX_IN_ARRAY = 64;
 
 export class OpenOperations {
   private readonly few: number[] = [];
   private others: Set<number> | undefined = undefined;
 
   add(id: number): void {
-    if (this.few.length < MOST_IN_ARRAY) this.few.push(id);
+    if (this.few.length < MAX_IN_ARRAY) this.few.push(id);
     else (this.others ??= new Set()).add(id);
   }
 

@@ -4,7 +4,7 @@ import { isObject } from '../base/objects.ts';
 export type WriteFate = 'intact' | 'torn' | 'lost';
 
 const VERBS: Readonly<Record<WriteFate, string>> = { intact: 'kept', torn: 'tore', lost: 'lost' };
-const MOST_NAMES = 4;
+const MAX_NAMES = 4;
 
 /** Returns the keys that a record of an async node's storage changes. Any other record has none. */
 function keysOf(record: unknown): string[] {
@@ -30,7 +30,7 @@ export function partialCrashText(writes: readonly NamedWrite[], fates: readonly 
   const parts = Object.entries(VERBS).flatMap(([fate, verb]) => {
     const own = writes.filter((_, i) => fates[i] === fate);
     const names = [...new Set(own.flatMap(namesOf))];
-    const listed = names.slice(0, MOST_NAMES).join(', ') + (names.length > MOST_NAMES ? ', …' : '');
+    const listed = names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ', …' : '');
     return own.length === 0 ? [] : [`${verb} ${own.length} (${listed})`];
   });
   return `of the unsynced writes, the crash ${parts.join(', ')}`;

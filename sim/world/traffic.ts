@@ -83,10 +83,10 @@ export interface Traffic {
 
 const OPTIONS: OptionFields<TrafficOptions> = { every: true, latency: true, latencyBy: true };
 const WIDTH = Object.keys(COUNT).length;
-const MOST_CELLS = 262_144;
-const MOST_INTERVALS = 4_096;
+const MAX_CELLS = 262_144;
+const MAX_INTERVALS = 4_096;
 const USUAL_INTERVALS = 256;
-const MOST_NODES = 1_024;
+const MAX_NODES = 1_024;
 
 /** The counts of one interval: `WIDTH` values for each pair of nodes. It may end before a pair that has none. */
 type Cells = Uint32Array;
@@ -112,7 +112,7 @@ export class TrafficCounts {
     checkOptions(options, OPTIONS, 'traffic');
     this.clock = clock;
     this.nodes = nodes;
-    this.mostIntervals = options.every === undefined ? USUAL_INTERVALS : MOST_INTERVALS;
+    this.mostIntervals = options.every === undefined ? USUAL_INTERVALS : MAX_INTERVALS;
     this.every = parsePeriod(options.every ?? ms(10), 'traffic.every');
     this.latencies = options.latency === true ? new CallLatencies(clock, options.latencyBy) : undefined;
   }
@@ -171,7 +171,7 @@ export class TrafficCounts {
   private moveOn(): void {
     this.findInterval();
     this.coarsen();
-    if (this.nodes.length > MOST_NODES) return;
+    if (this.nodes.length > MAX_NODES) return;
     for (const { index, servicePhase: phase } of this.nodes) {
       const changes = (this.phases[index] ??= []);
       if (changes.at(-1)?.[1] !== phase) changes.push([this.clock.now, phase]);
@@ -186,7 +186,7 @@ export class TrafficCounts {
   /** Merges adjacent intervals until the size limits are met. */
   private coarsen(): void {
     const intervals = (): number => this.interval + 1;
-    while (intervals() > 1 && (intervals() > this.mostIntervals || intervals() * this.pairs > MOST_CELLS)) {
+    while (intervals() > 1 && (intervals() > this.mostIntervals || intervals() * this.pairs > MAX_CELLS)) {
       this.every *= 2;
       this.intervals = halved(this.intervals);
       this.findInterval();

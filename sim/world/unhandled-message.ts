@@ -4,7 +4,7 @@ import { hint } from '../base/nearest.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
 
-const MOST_NODES = 3;
+const MAX_NODES = 3;
 
 const SEND_ASK = 'or send the generic request ask, with client({ ...requestMix() })';
 
@@ -37,7 +37,7 @@ function adviceFor(message: string, handled: readonly string[]): string {
 export function unhandledMessage({ nodes }: World, node: Node, message: string, sender?: Node): SimulationError {
   const handled = messagesOf(node);
   const others = nodes.filter((one) => messagesOf(one).includes(message)).map(({ id }) => id);
-  const listed = others.length > MOST_NODES ? [...others.slice(0, MOST_NODES), '…'] : others;
+  const listed = others.length > MAX_NODES ? [...others.slice(0, MAX_NODES), '…'] : others;
   const advice = adviceFor(message, handled);
   const sentences = [
     `${node.id} (${node.actor.spec.role}) has no handler for message ${message}${sender ? ` from ${sender.id}` : ''}`,

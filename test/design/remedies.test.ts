@@ -7,7 +7,7 @@ import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
 import { withParams } from '../../design/language/overrides.ts';
 import { candidatesOf } from '../../design/remedies/candidates.ts';
-import { hasSideEffects, measure } from '../../design/remedies/figures.ts';
+import { hasSideEffects, measure } from '../../design/remedies/trial-metrics.ts';
 import { findRemedies } from '../../design/remedies/find-remedies.ts';
 import { DECISIONS } from '../../design/remedies/owners.ts';
 import { longRunOf, withFaultsVaried } from '../../design/remedies/variations.ts';

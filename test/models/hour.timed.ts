@@ -17,7 +17,7 @@ import { cpuTime, pace } from '../support/pace.ts';
 import { reportTiming } from '../support/report-timing.ts';
 
 const HOUR = s(3600);
-const MOST_SECONDS = 20;
+const MAX_SECONDS = 20;
 
 /** Reports CPU seconds, adjusted for the machine's current speed. */
 function runForAnHour(name: string, world: World): void {
@@ -25,7 +25,7 @@ function runForAnHour(name: string, world: World): void {
   const before = cpuTime();
   drive(world, HOUR);
   const seconds = (cpuTime() - before) / 1_000;
-  reportTiming(`a virtual hour of ${name}`, seconds / slower, 's of CPU', { max: MOST_SECONDS });
+  reportTiming(`a virtual hour of ${name}`, seconds / slower, 's of CPU', { max: MAX_SECONDS });
 }
 
 describe('a virtual hour', () => {

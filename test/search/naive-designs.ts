@@ -23,7 +23,7 @@ const SEEDS = Number(process.env.ORRERY_SEEDS ?? 5);
 /** The number of seeds whose failure is also shrunk, which takes most of the time. Use `ORRERY_SHRINK=20` for all. */
 const SHRUNK = Number(process.env.ORRERY_SHRINK ?? 1);
 /** The default number of schedules of `orrery search`. */
-const MOST_SCHEDULES = 1_000;
+const MAX_SCHEDULES = 1_000;
 
 const naive = bundledScenarios.flatMap((scenario) => {
   const expected = scenario.expect(readParams(scenario.params));
@@ -39,7 +39,7 @@ interface MutantSearch {
 }
 
 function hunt(scenario: Scenario, property: string, seed: string, shrinks: boolean): MutantSearch {
-  const options = { seed, profile: profileNamed('mixed'), strategy: 'random' as const, count: MOST_SCHEDULES };
+  const options = { seed, profile: profileNamed('mixed'), strategy: 'random' as const, count: MAX_SCHEDULES };
   const began = performance.now();
   for (const { index, violated } of searchSchedules(scenario, options)) {
     if (!violated.includes(property)) continue;
@@ -47,7 +47,7 @@ function hunt(scenario: Scenario, property: string, seed: string, shrinks: boole
     const finding = shrinks ? minimised(scenario, property, { ...options, from: index, count: 1 }) : undefined;
     return { schedules: index + 1, seconds, found: true, finding };
   }
-  return { schedules: MOST_SCHEDULES, seconds: (performance.now() - began) / 1000, found: false, finding: undefined };
+  return { schedules: MAX_SCHEDULES, seconds: (performance.now() - began) / 1000, found: false, finding: undefined };
 }
 
 function minimised(scenario: Scenario, property: string, options: SearchOptions): Finding | undefined {

@@ -12,7 +12,7 @@ import { checkTitle } from './named-check.ts';
 
 const SEED = 'twins';
 /** The default of `orrery search`. */
-const MOST_SCHEDULES = 1_000;
+const MAX_SCHEDULES = 1_000;
 /** The sampled fraction of the pairs that claim the profile `mixed`. */
 const SAMPLED = 0.1;
 
@@ -43,7 +43,7 @@ function search({ scenario, checks }: Pair): { readonly schedules: number; reado
   const { profiles } = nemesisOf(scenario);
   const unbroken = new Set(checks.map((name) => checkTitle(scenario, name)));
   let schedules = 0;
-  for (; schedules < MOST_SCHEDULES && unbroken.size > 0; schedules++) {
+  for (; schedules < MAX_SCHEDULES && unbroken.size > 0; schedules++) {
     const profile = profiles[schedules % profiles.length] as NemesisProfile;
     for (const { violated } of searchSchedules(scenario, {
       seed: SEED,

@@ -17,7 +17,7 @@ export interface Task {
 }
 
 /** After this many callbacks at one instant, the program is considered stuck. */
-const MOST_AT_ONCE = 100_000;
+const MAX_AT_ONCE = 100_000;
 
 /** The duration of a loop iteration in microseconds. It is not zero, so that polling with immediates lets time advance. */
 const ITERATION = 1;
@@ -80,8 +80,8 @@ export class TaskQueue {
     for (let done = 0; mayRun(); done++) {
       const next = this.tasks[0];
       if (next === undefined || next.due > this.clock()) return;
-      if (done === MOST_AT_ONCE) {
-        const what = `${this.name} ran ${MOST_AT_ONCE} callbacks at one instant, so virtual time cannot advance`;
+      if (done === MAX_AT_ONCE) {
+        const what = `${this.name} ran ${MAX_AT_ONCE} callbacks at one instant, so virtual time cannot advance`;
         throw new SimulationError('programs', what);
       }
       this.tasks.shift();

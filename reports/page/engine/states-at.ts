@@ -64,7 +64,7 @@ export function pastChanges(
 /** A value of up to this many characters is shown whole. */
 const LONGEST = 1_000;
 /** The most differences within a value that are shown one by one. */
-const MOST_PARTS = 12;
+const MAX_PARTS = 12;
 
 function valueText(value: unknown): string {
   if (value === undefined) return abbreviate(value);
@@ -86,7 +86,7 @@ function differences(path: readonly (string | number)[], before: unknown, after:
   const isLong = (abbreviate(before) + abbreviate(after)).includes('…');
   if (!isLong || old.size === 0 || now.size === 0) return [whole];
   const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => !isEqual(old.get(key), now.get(key)));
-  return keys.length > MOST_PARTS && path.length > 0
+  return keys.length > MAX_PARTS && path.length > 0
     ? [whole]
     : keys.flatMap((key) => differences([...path, key], old.get(key), now.get(key)));
 }

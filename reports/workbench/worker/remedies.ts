@@ -1,7 +1,7 @@
 /** Searches for the changes under which a design's checks hold, and reports them as they are confirmed. */
 import type { Design } from '../../../design/core/design.ts';
 import { scenarioOf } from '../../../design/index.ts';
-import { measure } from '../../../design/remedies/figures.ts';
+import { measure } from '../../../design/remedies/trial-metrics.ts';
 import { findRemedies } from '../../../design/remedies/find-remedies.ts';
 import type { Price, Remedies } from '../../../sim/internal.ts';
 import { writeParam } from '../../../design/remedies/write-param.ts';

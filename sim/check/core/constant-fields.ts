@@ -5,7 +5,7 @@ import { isPlainRecord } from '../../base/same-data.ts';
 type Fields = Record<string, unknown>;
 
 /** A field with more values counts as changed, because comparing it after every event would be slow. */
-const MOST_VALUES = 16;
+const MAX_VALUES = 16;
 const UNKNOWN = Symbol('unknown');
 
 /** Getters, methods and class instances can hide data, and reading them runs the user's code. */
@@ -16,11 +16,11 @@ const isTransparent = (value: unknown): value is Fields =>
 
 /** Returns `UNKNOWN` unless the value is small, plain data. */
 function smallCopy(root: unknown): unknown {
-  let left = MOST_VALUES;
+  let left = MAX_VALUES;
   const copy = (value: unknown): unknown => {
     if (--left < 0 || (!isObject(value) && typeof value !== 'function')) return value;
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Array.prototype) return (value as unknown[]).slice(0, MOST_VALUES).map(copy);
+    if (prototype === Array.prototype) return (value as unknown[]).slice(0, MAX_VALUES).map(copy);
     if (prototype === Map.prototype && (value as Map<unknown, unknown>).size === 0) return new Map();
     if (prototype === Set.prototype && (value as Set<unknown>).size === 0) return new Set();
     if (isTransparent(value)) return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, copy(one)]));
@@ -71,7 +71,7 @@ export class ConstantFields {
       count++;
     }
     // Such a state is a table, and listing its keys after every event would be slow.
-    if (count > 2 * MOST_VALUES) this.isVisible = false;
+    if (count > 2 * MAX_VALUES) this.isVisible = false;
   }
 
   private drop(field: string): void {

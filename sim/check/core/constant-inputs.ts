@@ -28,10 +28,10 @@ interface Read {
 }
 
 /** Ends a predicate that loops on an altered value. */
-const MOST_READS = 10_000;
+const MAX_READS = 10_000;
 /** The work grows with the square of the number of nodes. */
-const MOST_NODES = 64;
-const MOST_TEXT = 100;
+const MAX_NODES = 64;
+const MAX_TEXT = 100;
 const NOT_CONSTANT = new Error('the check reads a value that may have changed');
 
 class InputWatcher implements Observer {
@@ -72,7 +72,7 @@ function constantReads(nodes: readonly EndedNode[], predicate: Predicate): reado
 
 /** Returns whether a predicate reads only constant fields, and holds if they have the values from `valueOf`. */
 function holds(ended: readonly EndedNode[], predicate: Predicate, valueOf: (read: Read) => unknown): boolean {
-  let left = MOST_READS;
+  let left = MAX_READS;
   let isOver = false;
   const stop = (): never => {
     left = -1;
@@ -126,7 +126,7 @@ const watcherOf = ({ observers }: World): InputWatcher | undefined =>
 export function watchInputs(view: RunView, check: string, predicate: Predicate): void {
   const custom = (view.nodes as readonly Node[]).filter(({ guard }) => guard !== undefined);
   const world = custom[0]?.world;
-  if (world === undefined || !world.guards.watchesInputs || world.nodes.length > MOST_NODES) return;
+  if (world === undefined || !world.guards.watchesInputs || world.nodes.length > MAX_NODES) return;
   if (world.nodes.some(({ actor }) => actor.spec.process !== undefined)) return;
   if (watcherOf(world) === undefined) world.observers.push(new InputWatcher());
   for (const node of custom) node.watched = true;
@@ -148,6 +148,6 @@ export function constantCheckFinder(world: World): () => readonly ConstantCheck[
   return () =>
     [...watcher.predicates].flatMap(([check, predicate]) => {
       const inputs = constantReads(nodes, predicate).map(readText).join(', ');
-      return inputs === '' ? [] : { check, inputs: truncate(inputs, MOST_TEXT, MOST_TEXT) };
+      return inputs === '' ? [] : { check, inputs: truncate(inputs, MAX_TEXT, MAX_TEXT) };
     });
 }

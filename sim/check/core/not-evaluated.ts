@@ -36,7 +36,7 @@ export function undecidedIfHeld(verdict: Verdict, reason: UndecidedCode, message
 const listed = (names: readonly string[], last: string): string =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} ${last} ${names.at(-1)}`;
 
-const MOST_NAMES = 6;
+const MAX_NAMES = 6;
 
 /**
  * Explains that none of the `wanted` operations succeeded. It lists the operations that clients did invoke, so that a
@@ -48,8 +48,8 @@ export function noneSucceeded(wanted: readonly string[], operations: readonly Op
   const none = `no ${listed(wanted, 'or')} succeeded`;
   if (counts.size === 0) return `${none}; clients invoked no operations`;
   const names = [...counts.keys()];
-  const done = names.slice(0, MOST_NAMES).map((name) => `${counts.get(name)} ${name}`);
-  if (names.length > MOST_NAMES) done.push(`${names.length - MOST_NAMES} other kinds`);
+  const done = names.slice(0, MAX_NAMES).map((name) => `${counts.get(name)} ${name}`);
+  if (names.length > MAX_NAMES) done.push(`${names.length - MAX_NAMES} other kinds`);
   const near = names.map((name) => (wanted.includes(name) ? '' : hint(name, wanted))).find((text) => text !== '');
   return `${none}; clients invoked ${listed(done, 'and')}${near ?? ''}`;
 }

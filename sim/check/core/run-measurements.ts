@@ -2,7 +2,7 @@
 import type { Operation } from '../../history/operation.ts';
 import type { MetricsJson } from '../../metrics/metrics.ts';
 import { waitingAt } from '../../world/load-backlog.ts';
-import { measureFigures } from '../../world/node-metrics.ts';
+import { measureNodeMetrics } from '../../world/node-metrics.ts';
 import type { World } from '../../world/world.ts';
 import { unsentRequests, type UnsentRequests } from './unsent-requests.ts';
 
@@ -26,6 +26,6 @@ export interface RunMeasurements {
 }
 
 export function measureRun(world: World): RunMeasurements {
-  measureFigures(world);
+  measureNodeMetrics(world);
   return { metrics: world.metrics.toJSON(), neverBegun: unsentInOutages(world, world.history.operations) };
 }

@@ -5,7 +5,7 @@ import type { StateRead } from '../../trace/trace.ts';
 import type { NodeView, RunView } from './check.ts';
 
 /** A predicate that scans a collection stops at the offending item, so the last reads matter. */
-const MOST_READS = 256;
+const MAX_READS = 256;
 
 export function stateReads(view: RunView, predicate: (view: RunView) => unknown): readonly StateRead[] {
   const reads = new Map<string, StateRead>();
@@ -27,7 +27,7 @@ export function stateReads(view: RunView, predicate: (view: RunView) => unknown)
   } catch {
     // The verdict is already known. A predicate that rejects proxies only has fewer reads.
   }
-  return [...reads.values()].slice(-MOST_READS);
+  return [...reads.values()].slice(-MAX_READS);
 }
 
 function spy(value: unknown, node: string, path: StatePath, note: (read: StateRead) => void): unknown {

@@ -16,7 +16,7 @@ import { withoutDeadlines, type Span } from './span.ts';
 import { unitCounterConflict, type UnitConflict } from './unit-counter.ts';
 
 /** The maximum number of additions to show when a read returns too high a value. The latest ones are shown. */
-const MOST_SHOWN = 12;
+const MAX_SHOWN = 12;
 
 const amountOf = ({ input }: Pick<Operation, 'input'>): number => (input ?? 1) as number;
 
@@ -99,7 +99,7 @@ function conflictOf({ kind, reads, count, units }: UnitConflict, additions: read
   const enough = ended.slice(0, Math.max(0, units) + 1);
   return {
     kind: kind === 'missing' ? 'too-many' : 'too-few',
-    steps: [read, ...(kind === 'missing' ? begun.slice(-MOST_SHOWN) : enough)],
+    steps: [read, ...(kind === 'missing' ? begun.slice(-MAX_SHOWN) : enough)],
     sentence(words) {
       const began = begun.length;
       if (kind === 'missing' && began < units)

@@ -10,7 +10,7 @@ import { FOREVER, type Span } from './span.ts';
 /** The search budget for finding the order, in branching steps. */
 export const ORDER_BUDGET = 20_000;
 /** The maximum length of a prefix for which an order is computed. */
-const MOST_STEPS = 20_000;
+const MAX_STEPS = 20_000;
 /** The number of operations to report, from the end of the order. */
 const MAX_REPORTED = 40;
 
@@ -20,7 +20,7 @@ export function explainedPrefix<T extends Span, C extends Conflict>(
   { relaxed }: Pick<Reduction<T, C>, 'relaxed'>,
   search: (steps: readonly T[]) => SearchResult<T>,
 ): ExplainedPrefix | undefined {
-  if (steps.length > MOST_STEPS) return undefined;
+  if (steps.length > MAX_STEPS) return undefined;
   const before = steps.flatMap((step) => (step === culprit ? (relaxed(step, FOREVER) ?? []) : step));
   const { order } = search(before);
   if (order === undefined) return undefined;

@@ -13,9 +13,9 @@ import { searchSequential } from './sequential-search.ts';
 import { valueKey, type Span } from './span.ts';
 
 /** The maximum number of alternative outputs to try for the culprit. */
-const MOST_TRIED = 24;
+const MAX_TRIED = 24;
 /** The maximum length of a prefix for which an order is computed, because the search serialises every state. */
-const MOST_ORDERED = 1_500;
+const MAX_ORDERED = 1_500;
 
 export interface ViolatedObject<S> {
   readonly model: ObjectModel<S>;
@@ -37,7 +37,7 @@ export function objectWitness<S>(violated: ViolatedObject<S>): Witness {
   const words = new ObjectFormatter(model.noun, key, shown);
   const legal = legalOutputs(violated);
   const explained =
-    prefix.steps.length > MOST_ORDERED
+    prefix.steps.length > MAX_ORDERED
       ? undefined
       : explainedPrefix(prefix, trials.reduction, (part) => searchSequential(part, model, ORDER_BUDGET));
   const indefinite = prefix.steps.filter((span) => !span.required);
@@ -95,7 +95,7 @@ function legalOutputs<S>({ model, prefix, trials }: ViolatedObject<S>): unknown[
   const candidates = model.outputs?.(steps, culprit) ?? occurring(steps, culprit.source.f);
   const legal: unknown[] = [];
   const observed = valueKey(culprit.source.output);
-  for (const output of candidates.slice(0, MOST_TRIED)) {
+  for (const output of candidates.slice(0, MAX_TRIED)) {
     if (valueKey(output) === observed) continue;
     const changed = steps.map((span) => (span === culprit ? { ...span, source: { ...span.source, output } } : span));
     if (trials.decide(changed).status === 'held') legal.push(output);

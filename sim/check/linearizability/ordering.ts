@@ -6,13 +6,13 @@ import type { Span } from './span.ts';
 import type { ValueFormatter } from './value-formatter.ts';
 
 /** The maximum number of indefinite operations to explain individually. */
-const MOST_INDEFINITE = 8;
+const MAX_INDEFINITE = 8;
 /** If a counterexample has more operations than this, only required ones get edges. */
-const MOST_ORDERED = 60;
+const MAX_ORDERED = 60;
 
 /** Returns the real-time order of the operations, without transitive edges. */
 export function realTimeEdges(all: readonly Span[], words: ValueFormatter): Edge[] {
-  const core = all.length > MOST_ORDERED ? all.filter(({ required }) => required).slice(-MOST_ORDERED) : all;
+  const core = all.length > MAX_ORDERED ? all.filter(({ required }) => required).slice(-MAX_ORDERED) : all;
   const edges: Edge[] = [];
   for (const a of core) {
     for (const b of core) {
@@ -47,7 +47,7 @@ export function indefiniteReasons(
   others: number,
   whyOthers: string,
 ): unknown[] {
-  const reasons: unknown[] = relevant.slice(0, MOST_INDEFINITE).map(({ source }) => ({
+  const reasons: unknown[] = relevant.slice(0, MAX_INDEFINITE).map(({ source }) => ({
     operation: source.id,
     why: `${named(source)} may have taken effect at any time from ${words.instant(source.invokedAt)}; the contradiction remains wherever it is placed`,
   }));

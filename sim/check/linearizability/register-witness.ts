@@ -23,7 +23,7 @@ type RegisterTrials = Trials<RegisterStep, UniqueConflict>;
 type RegisterPrefix = FailingPrefix<RegisterStep, UniqueConflict>;
 
 /** The maximum number of alternative values to try for the culprit. */
-const MOST_LEGAL = 24;
+const MAX_LEGAL = 24;
 
 /** The history of a register that is not linearizable. */
 export interface ViolatedRegister {
@@ -80,7 +80,7 @@ function shownOperations(core: readonly RegisterStep[], evidence: Evidence | und
 }
 
 /**
- * Returns the values that the culprit could validly have observed. Only the MOST_LEGAL most recent values are tried.
+ * Returns the values that the culprit could validly have observed. Only the MAX_LEGAL most recent values are tried.
  */
 function legalValues(prefix: RegisterPrefix, trials: RegisterTrials): number[] {
   const { culprit, steps } = prefix;
@@ -95,7 +95,7 @@ function legalValues(prefix: RegisterPrefix, trials: RegisterTrials): number[] {
   if (over === -1) candidates.add(INITIAL);
   candidates.delete(culprit.from);
   const legal: number[] = [];
-  for (const value of [...candidates].slice(0, MOST_LEGAL)) {
+  for (const value of [...candidates].slice(0, MAX_LEGAL)) {
     if (value === culprit.to) continue;
     const changed = steps.map((step) => (step.source.id === culprit.source.id ? { ...step, from: value } : step));
     if (trials.decide(changed).status === 'held') legal.push(value);

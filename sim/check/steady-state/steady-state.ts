@@ -27,7 +27,7 @@ const CONFIDENT_MISSES = 3;
 /** If no request can fail by chance, a sample is too small only if its error budget is below this share of a request. */
 const LEAST_BUDGET_WITHOUT_CHANCE = 1 / 3;
 /** The estimated number of events above which a longer run is not tried. */
-const MOST_EVENTS = 1_000_000;
+const MAX_EVENTS = 1_000_000;
 /** Pending work is piling up if a longer run ends with this many items more than twice as many. */
 const PILED_UP = 40;
 /** Begins the message of a verdict that is undecided because of a trend. */
@@ -126,7 +126,7 @@ class SteadyState implements SteadyStateRules {
       (release !== undefined ||
         peakAt !== undefined ||
         new Forecaster(this.view, this.plan).isSuspect(this.slos, verdicts));
-    const fits = (events * duration) / end <= MOST_EVENTS;
+    const fits = (events * duration) / end <= MAX_EVENTS;
     const longer = isWanted && fits ? rerun({ [durationParam]: durationText(duration) }) : [];
     const warn = (subject: string, message: string): number =>
       this.untested.push(warning('short-run', subject, message));

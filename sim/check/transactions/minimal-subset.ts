@@ -6,7 +6,7 @@ import { nameOfValue, transactionsOf } from './transaction.ts';
 import { versionOrder } from './version-choices.ts';
 
 /** The maximum number of transactions to process in all trials together. */
-const MOST_WORK = 200_000;
+const MAX_WORK = 200_000;
 
 /** A micro-operation, identified by its transaction and position. */
 interface TransactionStep {
@@ -23,7 +23,7 @@ export function minimalSubset(
   level: Level,
   options: ObserverOptions,
 ): readonly Operation[] {
-  let work = MOST_WORK;
+  let work = MAX_WORK;
   const contradicts = (steps: readonly (readonly TransactionStep[])[]): boolean => {
     const part = partOf(operations, steps.flat());
     work -= part.length;

@@ -17,7 +17,7 @@ interface Result {
 }
 
 /** The most ambiguous reads for which every choice is tried. */
-const MOST_READS = 4;
+const MAX_READS = 4;
 
 const LIKELY_CHOICES: readonly Choice[] = [
   ({ completesBeforeWrite }) => (completesBeforeWrite ? 'initial' : 'write'),
@@ -41,7 +41,7 @@ export function resolveNullReads<R extends Result>(level: Level, decide: (choice
   const certain = decide(() => 'ignored');
   if (fromWrites.status === 'held') return certain.status === 'held' ? certain : fromWrites;
   if (certain.status === 'violated') return certain;
-  const isExhaustive = ids.size <= MOST_READS;
+  const isExhaustive = ids.size <= MAX_READS;
   let isRefuted = isExhaustive && fromWrites.status === 'violated';
   for (const choice of isExhaustive ? otherChoices([...ids]) : LIKELY_CHOICES) {
     const result = decide(choice);

@@ -15,7 +15,7 @@ import { nameOfValue, type Transaction } from './transaction.ts';
 export type PossibleOrder = ReadonlyMap<string, readonly unknown[]>;
 
 /** The maximum number of transactions to process in all trials together. */
-const MOST_WORK = 20_000;
+const MAX_WORK = 20_000;
 
 interface Versions {
   readonly name: string;
@@ -40,7 +40,7 @@ export interface PossibleOrders {
  */
 export function possibleOrders(observations: Observations, unordered: readonly string[]): PossibleOrders {
   const keys = unordered.map((name) => versionsOf(observations.keys.get(name) as KeyHistory, observations));
-  const trials = Math.max(2, Math.floor(MOST_WORK / Math.max(1, observations.transactions.length)));
+  const trials = Math.max(2, Math.floor(MAX_WORK / Math.max(1, observations.transactions.length)));
   return { orders: keys.some(isCircular) ? [] : combined(keys, 0), trials };
 }
 

@@ -46,8 +46,8 @@ const STRICTEST: Rule = { hasSnapshot: false, keeps: 'time' };
  * Larger histories are not searched, because the solver stores the order of all pairs. The limit is lower without
  * real-time order, which leaves more choices.
  */
-const MOST_TRANSACTIONS = 5_000;
-const MOST_WITHOUT_TIME = 1_000;
+const MAX_TRANSACTIONS = 5_000;
+const MAX_WITHOUT_TIME = 1_000;
 
 /** The maximum number of comparisons between a choice and the current order. */
 const BUDGET = 20_000_000;
@@ -69,11 +69,11 @@ type Readers = ReadonlyMap<number, readonly number[]>;
 export function versionOrder(observations: Observations, level: Level): PossibleOrder | 'none' | undefined {
   const rule = RULES[level];
   const count = observations.committed.reduce((sum, one) => sum + one, 0);
-  if (rule === undefined || count > MOST_TRANSACTIONS) return undefined;
+  if (rule === undefined || count > MAX_TRANSACTIONS) return undefined;
   // Try the strictest rule first: it leaves the fewest choices, and an order that satisfies it satisfies every level.
   const strictest = new Chooser(observations, STRICTEST).run();
   if ((strictest !== undefined && strictest !== 'none') || level === 'strict serializable') return strictest;
-  return rule.keeps === 'time' || count <= MOST_WITHOUT_TIME ? new Chooser(observations, rule).run() : undefined;
+  return rule.keeps === 'time' || count <= MAX_WITHOUT_TIME ? new Chooser(observations, rule).run() : undefined;
 }
 
 class Chooser {

@@ -30,7 +30,7 @@ const HEALS = 0.1;
 const PATIENT_SHARE = 0.4;
 const VERY_RARE = 3;
 /** The most kinds of such steps that pass before the fault. A periodic task has several, and each should get its share. */
-const MOST_SKIPPED = 3;
+const MAX_SKIPPED = 3;
 
 /**
  * The period in which only a very rare step gets the first fault. A periodic task of a program, such as a compaction,
@@ -101,7 +101,7 @@ export class Reactor {
       this.patience = {
         from: after(0.2 + 0.3 * random.next()),
         until: after(0.8),
-        skips: random.between(0, MOST_SKIPPED),
+        skips: random.between(0, MAX_SKIPPED),
         skipped: new Set(),
       };
     }

@@ -26,7 +26,7 @@ const DRIFT_SHARE = 0.3;
 /** The number of times that a changing skew is sampled in a run. */
 const PERIODS = [30, 50] as const;
 /** The most nodes whose clock is wrong at one time. Each costs runs to shrink. */
-const MOST_CLOCKS = 3;
+const MAX_CLOCKS = 3;
 
 function clockTargets({ topology, limits, profile }: Setting): readonly string[] {
   const arena = new Arena(topology, limits, profile.unrestricted);
@@ -99,7 +99,7 @@ function sampleOffsets(setting: Setting, window: Window, largest: Micros, random
   const most = Math.floor((timing.skew ?? Infinity) / (nodes.length > 1 ? 2 : 1));
   if (nodes.length === 0 || most === 0) return [];
   const first = random.int(2);
-  return nodes.slice(0, random.between(2, MOST_CLOCKS)).map((node, i) => {
+  return nodes.slice(0, random.between(2, MAX_CLOCKS)).map((node, i) => {
     const size = stressed === 'skew' ? most : Math.min(most, ms(random.between(largest / ms(2), largest / ms(1))));
     return clockOffset({ node, ...window, by: i % 2 === first ? size : -size });
   });
@@ -109,7 +109,7 @@ function sampleDrifts(setting: Setting, window: Window, random: RandomStream): r
   const { timing, stressed } = setting.limits;
   // A scenario that bounds drift depends on its timers, whether or not it reads a wall clock.
   const nodes = timing.drift === undefined ? readersIn(setting) : clockTargets(setting);
-  const chosen = random.shuffle(nodes).slice(0, MOST_CLOCKS);
+  const chosen = random.shuffle(nodes).slice(0, MAX_CLOCKS);
   return chosen.flatMap((node) => {
     if (stressed !== 'drift' && !random.chance(DRIFT_SHARE)) return [];
     const size = stressed === 'drift' ? (timing.drift as number) : random.pick(DRIFTS);

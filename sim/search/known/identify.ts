@@ -57,7 +57,7 @@ export function identify(
   return { ...named, faults: patternsOf(faults, nodes) };
 }
 
-const MOST_TRIGGERS = 8;
+const MAX_TRIGGERS = 8;
 
 /**
  * Yields the further entries that a storm needs beside `accepted`. It can trigger one failure with several kinds of fault,
@@ -71,7 +71,7 @@ export function* otherTriggers(
   options: IdentifyOptions & { readonly way?: string },
 ): Generator<FindingIdentity> {
   const added: FindingIdentity[] = [];
-  while (added.length < MOST_TRIGGERS && !options.stop()) {
+  while (added.length < MAX_TRIGGERS && !options.stop()) {
     const entries = [...accepted, ...added];
     const open = new Triage(space, runs, entries, options.stop).visit(storm).open.get(options.property);
     if (open === undefined || open.way !== (options.way ?? '')) break;

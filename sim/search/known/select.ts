@@ -8,7 +8,7 @@ import { parseFaultPattern } from './fault-pattern.ts';
 import type { KnownFinding, KnownSummary } from './known-finding.ts';
 
 /** The number of places that an error lists. */
-const MOST_PLACES = 10;
+const MAX_PLACES = 10;
 
 /**
  * Returns the summary before any run. `placeOf` names an entry in errors.
@@ -32,7 +32,7 @@ export function selectKnown(
       const warning = `with these parameters, the scenario has no node or component ${JSON.stringify(unknown)}${suggestion}`;
       return { ...entry, count: 0, warning };
     }
-    const listed = places.slice(0, MOST_PLACES).join(', ') + (places.length > MOST_PLACES ? ', …' : '');
+    const listed = places.slice(0, MAX_PLACES).join(', ') + (places.length > MAX_PLACES ? ', …' : '');
     throw new ConfigError(`${placeOf(i)}: faults`, unknown, `a node or component of ${name} (${listed})${suggestion}`);
   });
   const others = all.flatMap(({ scenario }) => (scenario === name ? [] : scenario));

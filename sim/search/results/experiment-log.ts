@@ -48,7 +48,7 @@ export interface ExperimentRequest {
 export const SURVEY = 'x';
 
 /** The number of suspects of one group that get a proof. */
-const MOST_PROOFS = 3;
+const MAX_PROOFS = 3;
 
 export const proofName = ({ batch, suspect }: Origin): string => `x${batch}-${suspect}`;
 
@@ -93,7 +93,7 @@ export function groupsOf(
   const groups = groupBy(serious, (one) => `${reportedAs(one)} ${one.site ?? `${one.oracle} ${one.cause}`}`);
   return [...groups.values()].map((members) => {
     // A shard that was cut short leaves suspects without a proof, and they do not use up the attempts.
-    const last = members.filter(({ outcome }) => outcome !== undefined)[MOST_PROOFS - 1];
+    const last = members.filter(({ outcome }) => outcome !== undefined)[MAX_PROOFS - 1];
     const candidates = last === undefined ? members : members.slice(0, members.indexOf(last) + 1);
     const proven = candidates.find(({ outcome }) => outcome?.finding !== undefined);
     return { members, candidates, proven, reportedAs: reportedAs(members[0] as Suspect) };

@@ -9,7 +9,7 @@ import { componentOf } from '../trials/signature.ts';
 import { failuresOf, type Attempt, type Trial } from '../trials/trial.ts';
 
 /** Faults on more nodes than this are not attributed to one of them. */
-const MOST_NODES = 4;
+const MAX_NODES = 4;
 
 export interface SinglePointQuestion {
   /** The shrunk trial. */
@@ -35,7 +35,7 @@ export function singlePointOf(question: SinglePointQuestion): string | undefined
     return servers.filter(({ id }) => targets.includes(id));
   });
   const suspects = servers.filter((node) => hit.some((nodes) => nodes.includes(node)));
-  if (hit.some(({ length }) => length === 0) || suspects.length > MOST_NODES) return undefined;
+  if (hit.some(({ length }) => length === 0) || suspects.length > MAX_NODES) return undefined;
   return suspects.every((node) => isSinglePoint(node, question)) ? suspects.at(-1)?.id : undefined;
 }
 

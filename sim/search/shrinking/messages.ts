@@ -15,8 +15,8 @@ export interface Affected {
 }
 
 /** A longer list of messages explains less than a probability does. */
-const MOST_LISTED = 24;
-const MOST_RUNS = 120;
+const MAX_LISTED = 24;
+const MAX_RUNS = 120;
 
 /** Returns whether a fault affects a random share of the messages on its links. */
 export const isByChance = (fault: Fault): fault is FaultOf<'loss' | 'duplicate' | 'reorder'> =>
@@ -29,7 +29,7 @@ export function reduceToMessages(m: ShrinkState, until: Micros): void {
   const { trial, oracle } = m;
   const ids = trial.faults.filter(isByChance).map(({ id }) => id);
   if (ids.length === 0) return;
-  const lastRun = oracle.runs + MOST_RUNS;
+  const lastRun = oracle.runs + MAX_RUNS;
   const fails = (some: readonly Affected[]): boolean =>
     oracle.runs < lastRun && oracle.ask({ ...trial, faults: listing(trial.faults, ids, some) }) === 'same';
   const all = affectedBy(m, ids);
@@ -43,7 +43,7 @@ export function reduceToMessages(m: ShrinkState, until: Micros): void {
       if (fails(rest)) kept = rest;
     },
   );
-  if (kept.length > MOST_LISTED || !m.acceptFaults('severity', listing(trial.faults, ids, kept))) return;
+  if (kept.length > MAX_LISTED || !m.acceptFaults('severity', listing(trial.faults, ids, kept))) return;
   narrowFaults(m, affectedBy(m, ids));
 }
 

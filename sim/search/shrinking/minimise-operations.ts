@@ -21,7 +21,7 @@ interface Listed {
 }
 
 /** A repro lists at most this many operations. A longer workload is only cut off. */
-const MOST_LISTED = 2_000;
+const MAX_LISTED = 2_000;
 /** The runs for removing ranges of operations, and the number of those that may remove nothing in a row. */
 const RUNS = { most: 100, inVain: 16 } as const;
 
@@ -85,7 +85,7 @@ function reduce(m: ShrinkState, { result, listed }: Seen, isValid: (next: Trial)
   const nodes = [...new Set([...Object.keys(m.trial.limited?.only ?? {}), ...listed.map(({ node }) => node)])];
   let left = listed;
   const keepOnly = (some: readonly Listed[]): boolean => {
-    if (some.length >= left.length || some.length > MOST_LISTED) return false;
+    if (some.length >= left.length || some.length > MAX_LISTED) return false;
     const keptBy = (id: string): KeptOperation[] =>
       some.flatMap(({ node, kept }) =>
         node === id ? (m.trial.limited?.only?.[id]?.find(({ n }) => n === kept.n) ?? kept) : [],
@@ -95,12 +95,12 @@ function reduce(m: ShrinkState, { result, listed }: Seen, isValid: (next: Trial)
     return true;
   };
   const isGuessed = guesses(listed, result, m.oracle.property).some(keepOnly);
-  if (!isGuessed && left.length > 2 * MOST_LISTED) {
+  if (!isGuessed && left.length > 2 * MAX_LISTED) {
     const stopAt = (before: number): boolean => accept({ ...limitsOf(m.trial), before });
     const before = smallestAccepted(0, m.end, stopAt, { tries: 8, grain: ms(10) });
     left = left.filter((one) => startOf(one) < before);
   }
-  if (left.length <= 2 * MOST_LISTED) removeRanges(m, () => left, keepOnly);
+  if (left.length <= 2 * MAX_LISTED) removeRanges(m, () => left, keepOnly);
 }
 
 /** Returns the sets of operations that may be enough, the smallest first. */

@@ -35,7 +35,7 @@ interface Odds {
 
 type Fate = 'loss' | 'reorder' | undefined;
 
-const MOST_MESSAGES = 1_000;
+const MAX_MESSAGES = 1_000;
 /** The share of the storms that bare quorums replace. They take most from those with only a bad network, which are similar. */
 const SHARES = { network: 0.75, others: 0.1 } as const;
 
@@ -59,7 +59,7 @@ export function sampleQuorums(setting: Setting, mix: StormMix, survey: Broadcast
   if (mix.most === 0 || nodes.some(({ hasProcess }) => hasProcess) || !hasGroup) return undefined;
   return {
     delay: logUniform(random, Math.ceil(mix.length / 3), mix.length),
-    mostMessages: MOST_MESSAGES,
+    mostMessages: MAX_MESSAGES,
     fanOuts: () => survey(new Set(idsOf(peers))),
   };
 }

@@ -97,7 +97,7 @@ const BACKGROUND: readonly { readonly family: FaultFamily; readonly chance: numb
 ];
 
 /** Each fault of a finding costs runs to shrink, and those of programs are expensive. */
-const MOST_FAULTS = { actors: 100, programs: 24 } as const;
+const MAX_FAULTS = { actors: 100, programs: 24 } as const;
 
 /** Returns a random subset of the moves. Most subsets have the outages, because most bugs are in recoveries. */
 function sampleMoves(all: readonly Move[], random: RandomStream, hasOutages: boolean): readonly Move[] {
@@ -159,7 +159,7 @@ export function sampleMix(setting: Setting, random: RandomStream): StormMix | un
   const moves = sampleMoves(all, random, subject === 'actors' && !isPersistent && random.chance(0.85));
   const partitions = moves.filter(({ family }) => family === 'partition');
   const isolations = partitions.filter((move) => OUTAGE_MOVES.includes(move));
-  const most = Math.min(maxFaults, MOST_FAULTS[subject]);
+  const most = Math.min(maxFaults, MAX_FAULTS[subject]);
   const gap = length * random.pick([1, 2, 3, 3]);
   // A late start lets the system settle first, and lets a storm with few faults reach the end of the workload.
   const latest = isPersistent ? span : Math.max(span / 5, span - (most * gap) / 2);

@@ -42,7 +42,7 @@ const SILENCING: readonly FaultFamily[] = [
   'zone',
 ];
 
-const MOST_PEERS = 8;
+const MAX_PEERS = 8;
 
 export const isCrashLoop = (fault: Fault): boolean =>
   fault.kind === 'bad-version' ? fault.diesAfter !== undefined : ['crash-loop', 'breakdowns'].includes(fault.kind);
@@ -143,7 +143,7 @@ export class CutOff {
     const peers = this.nodes
       .filter(({ id }) => this.minority.includes(id))
       .map(({ id, role, group }) => [id, outside.filter((one) => one.role === role && one.group === group)] as const);
-    const count = Math.min(MOST_PEERS, Math.max(...peers.map(([, own]) => own.length)));
+    const count = Math.min(MAX_PEERS, Math.max(...peers.map(([, own]) => own.length)));
     return Array.from({ length: count }, (_, k) => new Map(peers.map(([id, own]) => [id, own[k % own.length]?.id])));
   }
 

@@ -9,7 +9,7 @@ import { withoutExtensionEffects } from './extension-effects.ts';
 import { attempt, type Attempt, type Trial } from './trial.ts';
 
 /** Each further run is at least twice as long as the one before. */
-const MOST_RUNS = 3;
+const MAX_RUNS = 3;
 
 /** A custom check need not state a reason, and is then `inconclusive`. */
 const NEEDS_TIME: readonly Verdict['reason'][] = ['run-too-short', 'work-pending', 'inconclusive'];
@@ -35,7 +35,7 @@ export function decidedByLongerRun(scenario: Scenario, checks: readonly Check[],
   const { reached } = result.engine;
   let length: Micros = reached;
   let dueAt = result.connectionsDueAt;
-  for (let runs = 0; runs < MOST_RUNS; runs++) {
+  for (let runs = 0; runs < MAX_RUNS; runs++) {
     const waiting: readonly string[] = result.verdicts.filter(needsTime).map(({ check }) => check);
     const open = checks.filter(({ name }) => waiting.includes(name));
     if (open.length === 0) break;

@@ -12,8 +12,8 @@ import { RunCounter, totalOf } from './run-counter.ts';
 import { attempt, keyOf, optionsOf, type Attempt, type Trial } from './trial.ts';
 
 /** The bounds on the results that stay in memory. */
-const MOST_RESULTS = 32;
-const MOST_OPERATIONS = 100_000;
+const MAX_RESULTS = 32;
+const MAX_OPERATIONS = 100_000;
 
 /** Recent results by the key of their trial, the least recently used first. */
 export type RecentRuns = Map<string, Attempt>;
@@ -150,7 +150,7 @@ export class TrialRuns {
     recent.delete(key);
     let operations = [...recent.values()].reduce((sum, one) => sum + sizeOf(one), sizeOf(outcome));
     for (const [oldest, one] of recent) {
-      if (recent.size < MOST_RESULTS && operations <= MOST_OPERATIONS) break;
+      if (recent.size < MAX_RESULTS && operations <= MAX_OPERATIONS) break;
       recent.delete(oldest);
       operations -= sizeOf(one);
     }

@@ -20,7 +20,7 @@ interface Created {
 const LATER_TRACES = 16;
 /** A flow that is still running has forgotten an operation after this many other waits. */
 const PATIENCE = 8;
-const MOST_KEPT = 256;
+const MAX_KEPT = 256;
 
 export class ForgottenWaits {
   private created: Created[] = [];
@@ -38,7 +38,7 @@ export class ForgottenWaits {
     while (created.length > 0 && !(created[created.length - 1] as Created).op.isNew) created.pop();
     const site = this.needsTrace(name, flow) ? new Error(name) : undefined;
     created.push({ op, name, flow, waits: flow?.waits ?? 0, site });
-    if (created.length > MOST_KEPT) this.created = created.filter(isSuspect).slice(0, MOST_KEPT / 2);
+    if (created.length > MAX_KEPT) this.created = created.filter(isSuspect).slice(0, MAX_KEPT / 2);
   }
 
   /** Forgets the parts of a combinator, which starts them. */

@@ -10,8 +10,8 @@ const FIRST_MESSAGES = 4;
 /** A payload with more objects than any before it is inspected too, this many times. It often comes from a rare branch. */
 const LARGER_PAYLOADS = 4;
 /** An inspection reads the newest items of each container, and a limited number of containers. */
-const MOST_ITEMS = 64;
-const MOST_CONTAINERS = 200;
+const MAX_ITEMS = 64;
+const MAX_CONTAINERS = 200;
 
 export class MessageSample {
   /** The field of the state in which an object of a payload was found, such as `state.log`. */
@@ -42,7 +42,7 @@ export class MessageSample {
     if (!isObject(state)) return false;
     copier.collect(payload, this.originals);
     if (this.originals.has(state)) this.shared = 'the state';
-    const fields = Object.keys(state).slice(-MOST_CONTAINERS);
+    const fields = Object.keys(state).slice(-MAX_CONTAINERS);
     const values = fields.map((field) => (state as Record<string, unknown>)[field]);
     for (let i = 0; i < values.length && this.shared === undefined; i++) {
       const value = values[i];
@@ -50,8 +50,8 @@ export class MessageSample {
       if (this.originals.has(value)) {
         this.shared = `state.${fields[i]}`;
         this.isInstance = copier.copy(value) === value;
-      } else if (values.length < MOST_CONTAINERS) {
-        for (const item of itemsOf(value).slice(-MOST_ITEMS).filter(isObject)) {
+      } else if (values.length < MAX_CONTAINERS) {
+        for (const item of itemsOf(value).slice(-MAX_ITEMS).filter(isObject)) {
           values.push(item);
           fields.push(fields[i] as string);
         }

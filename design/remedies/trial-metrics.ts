@@ -1,4 +1,4 @@
-/** Runs one trial of a change, and reduces its result to the figures by which changes are compared. */
+/** Runs one trial of a change, and reduces its result to the metrics by which changes are compared. */
 import { groupBy, sum } from '../../sim/base/collections.ts';
 import { isAboutWork } from '../../sim/base/warning.ts';
 import { clientNodeOf, ConfigError, latencyStart, run, SimulationError, userRequests } from '../../sim/internal.ts';
@@ -14,7 +14,7 @@ export interface Trial {
   readonly maxEvents?: number;
 }
 
-export interface Figures extends RequestOutcome {
+export interface TrialMetrics extends RequestOutcome {
   readonly digest: string;
   readonly events: number;
   readonly verdicts: readonly Pick<Verdict, 'check' | 'kind' | 'type' | 'status'>[];
@@ -74,7 +74,7 @@ function suspectsOf(result: RunResult): readonly string[] {
   ];
 }
 
-function figuresOf(result: RunResult): Figures {
+function metricsOf(result: RunResult): TrialMetrics {
   const { digest, engine, ledger = [], staleness = [], diagnostics = [], metrics } = result;
   const requests = userRequests(result.operations);
   const firstFaultAt = result.faults.reduce((first, { at }) => Math.min(first, at), engine.reached);
@@ -105,11 +105,11 @@ function figuresOf(result: RunResult): Figures {
 }
 
 /** Returns undefined if the design rejects the parameters, or the run exceeds a limit. */
-export function measure(scenario: Scenario, { seed, params, faults, maxEvents }: Trial): Figures | undefined {
+export function measure(scenario: Scenario, { seed, params, faults, maxEvents }: Trial): TrialMetrics | undefined {
   try {
     const limits = maxEvents === undefined ? {} : { limits: { maxEvents } };
     const result = run(scenario, { seed, params, reruns: false, ...(faults && { faults }), ...limits });
-    return result.engine.events >= (maxEvents ?? Infinity) ? undefined : figuresOf(result);
+    return result.engine.events >= (maxEvents ?? Infinity) ? undefined : metricsOf(result);
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError) return undefined;
     throw error;
@@ -117,7 +117,7 @@ export function measure(scenario: Scenario, { seed, params, faults, maxEvents }:
 }
 
 /** Returns whether every check that `original` evaluates held in `changed`. */
-export const holdsAll = (changed: Figures, original: Figures): boolean =>
+export const holdsAll = (changed: TrialMetrics, original: TrialMetrics): boolean =>
   original.verdicts.every(({ check }) => changed.verdicts.some((one) => one.check === check && one.status === 'held'));
 
 /** Fewer requests or messages than this say nothing about a change. */
@@ -127,9 +127,9 @@ const ALL_WORK = 0.8;
 const CLASS_WORK = 0.5;
 
 /** Returns whether the checks held only because less happened, or because the change does harm that no check covers. */
-export function hasSideEffects(after: Figures, before: Figures): boolean {
+export function hasSideEffects(after: TrialMetrics, before: TrialMetrics): boolean {
   const falls = (now: number, earlier: number, share: number): boolean => earlier >= FEW && now < share * earlier;
-  const grows = (key: keyof Figures['work'], slack: number): boolean =>
+  const grows = (key: keyof TrialMetrics['work'], slack: number): boolean =>
     after.work[key] > 1.2 * before.work[key] + slack;
   // A limiter that admitted too much is meant to reject more.
   const mustReject = before.verdicts.some(({ type, status }) => type === 'rate limit' && status === 'violated');
