@@ -13,6 +13,7 @@ import { preferringNew } from '../../sim/search/known/prefer-new.ts';
 import { spacesOf } from '../../sim/search/repros/neighbourhood.ts';
 import { failureGroups } from '../../sim/search/results/groups.ts';
 import { subjectOf, type SearchSubject } from '../../sim/search/results/tally.ts';
+import { searchSerially } from '../../sim/search/serial-search.ts';
 import { investigateFailure } from '../../sim/search/tasks.ts';
 import { hasPrograms } from '../../sim/search/trials/shrink-budget.ts';
 import { withHostWrappers } from '../../sim/world/host/calls.ts';
@@ -136,18 +137,17 @@ function drive(plan: InProcessPlan, observer: RunObserver): SearchEnd {
   const watch = new DivergenceWatch((warning) => observer.warn(warning), FIXED);
   // Fake timers replace `performance.now` and `process.hrtime`, but not this clock.
   const deadline = process.uptime() + time / 1_000;
-  let isExhausted = false;
-  for (let task = search.next(); task !== undefined; task = search.next()) {
-    const space = spaces.spaceAt(typeof task === 'number' ? task : task.index);
-    if (typeof task === 'number') {
-      isExhausted = task >= space.size;
-      if (isExhausted || (task > 0 && process.uptime() > deadline)) search.isStopped = true;
-      search.addBatch(search.isStopped ? [] : [watch.runSchedule(space, task, { needsDigest: false, known })]);
-    } else {
-      const request = { ...task, minimiseRuns, futures, schedule: search.findings.scheduleOf(task) };
+  const steps = searchSerially(search, {
+    budget: { minimiseRuns, futures },
+    spaceAt: (index) => spaces.spaceAt(index),
+    shouldStop: (index) => index > 0 && process.uptime() > deadline,
+    run: (space, index) => watch.runSchedule(space, index, { needsDigest: false, known }),
+    investigate(space, request) {
       const vanished = (trial: Trial): void => watch.warnOfField(space, trial);
-      search.findings.answer(task, investigateFailure(space, request, { known, errorText: messageOf, vanished }));
-    }
-  }
-  return { summary: search.summary(plan.subject), isOver: true, isExhausted, unexamined: 0 };
+      return investigateFailure(space, request, { known, errorText: messageOf, vanished });
+    },
+  });
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  return { summary: search.summary(plan.subject), isOver: true, isExhausted: step.value, unexamined: 0 };
 }

@@ -50,8 +50,6 @@ export class Coordinator {
   readonly failures: FailedSchedule[] = [];
   /** Whether no further outcome counts. */
   isComplete = false;
-  /** Whether no further schedule is handed out. A driver sets it to stop the search. */
-  isStopped = false;
   /** The number of batches that have not come back. */
   batches = 0;
   private readonly options: CoordinatorOptions;
@@ -60,6 +58,7 @@ export class Coordinator {
   private readonly arrived = new Map<number, TriagedOutcome>();
   /** The number of schedules that have been handed out. */
   private taken = 0;
+  private hasStopped = false;
 
   constructor(options: CoordinatorOptions) {
     const { bail, stopsEarly, known } = options;
@@ -72,6 +71,16 @@ export class Coordinator {
       hasKnown: (known?.entries.length ?? 0) > 0,
     });
     this.earlyStop = new EarlyStop(hasPrograms(options) ? 'programs' : 'models', this.tally);
+  }
+
+  /** Whether no further schedule is handed out. */
+  get isStopped(): boolean {
+    return this.hasStopped;
+  }
+
+  /** Hands out no further schedule. The batches that are out still count, and their failures are investigated. */
+  stop(): void {
+    this.hasStopped = true;
   }
 
   /** The number of schedules that the search will run, as far as that is known. */
@@ -163,6 +172,7 @@ export class Coordinator {
   }
 
   private complete(): void {
-    this.isStopped = this.isComplete = true;
+    this.isComplete = true;
+    this.stop();
   }
 }

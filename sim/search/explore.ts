@@ -11,6 +11,7 @@ import type { TriagedOutcome } from './known/triage.ts';
 import { SEARCH_OPTIONS, SearchSpace, type SearchOptions } from './strategies/search.ts';
 import { groupKeysOf, type Finding, type SearchSummary } from './results/summary.ts';
 import { subjectOf } from './results/tally.ts';
+import { searchSerially } from './serial-search.ts';
 import { investigateFailure, runSchedule } from './tasks.ts';
 import { defaultBudget } from './trials/shrink-budget.ts';
 
@@ -102,18 +103,25 @@ export function* explore(
     known: all.length > 0 ? selectKnown(all, scenario, nodes, (i) => `explore.known[${i}]`) : undefined,
   });
   const { findings } = search;
-  for (let task = search.next(); task !== undefined; task = search.next()) {
-    if (typeof task === 'number') {
-      if (stop() || task >= space.size) search.isStopped = true;
-      const outcomes = search.isStopped ? [] : [runSchedule(space, task, { needsDigest: !stopEarly, known })];
-      for (const { outcome } of search.addBatch(outcomes)) yield { kind: 'schedule', outcome };
+  let seen = new Set<string>();
+  const steps = searchSerially(search, {
+    budget: limits,
+    spaceAt: () => space,
+    shouldStop: () => stop(),
+    run: (_, index) => runSchedule(space, index, { needsDigest: !stopEarly, known }),
+    investigate(_, request) {
+      seen = new Set(findings.found.flatMap(groupKeysOf));
+      return investigateFailure(space, request, { stop, known });
+    },
+  });
+  const isFresh = (finding: Finding): boolean => !groupKeysOf(finding).some((key) => seen.has(key));
+  for (const step of steps) {
+    if (step.kind === 'schedule') {
+      yield step;
       continue;
     }
-    const seen = new Set(findings.found.flatMap(groupKeysOf));
-    const request = { ...task, ...limits, schedule: findings.scheduleOf(task) };
-    findings.answer(task, investigateFailure(space, request, { stop, known }));
-    const fresh = findings.found.find((one) => !groupKeysOf(one).some((key) => seen.has(key)));
-    if (fresh === undefined || task.stage === 'example') continue;
+    const fresh = findings.found.find(isFresh);
+    if (fresh === undefined || step.failure.stage === 'example') continue;
     yield { kind: 'finding', finding: fresh };
     if (bail && !secondary.includes(fresh.property)) break;
   }

@@ -236,7 +236,7 @@ export class SearchRun implements Interruptible {
 
   /** Stops dispatching schedules, and passes the stop level to the workers. */
   private stop(stop: number): void {
-    this.coordinator.isStopped = true;
+    this.coordinator.stop();
     Atomics.store(this.stopFlag, 0, Math.max(stop, Atomics.load(this.stopFlag, 0)));
     this.workers.propagateStop();
   }
@@ -274,8 +274,10 @@ export class SearchRun implements Interruptible {
     });
     // Only the workers know how many schedules a systematic search has.
     const hasBailed = plan.bail && outcomes.some((outcome) => isPrimaryFailure(outcome, this.secondary));
-    if (outcomes.length < size && !hasBailed && !coordinator.isStopped && plan.strategy === 'systematic')
-      this.isExhausted = coordinator.isStopped = true;
+    if (outcomes.length < size && !hasBailed && !coordinator.isStopped && plan.strategy === 'systematic') {
+      this.isExhausted = true;
+      coordinator.stop();
+    }
     for (const { outcome, failed } of coordinator.addBatch(outcomes)) {
       this.digests.push(plan.needsDigests === true ? outcome.digest : NO_DIGEST);
       if (failed !== undefined) this.investigations.add(failed);
