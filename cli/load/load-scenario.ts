@@ -293,8 +293,8 @@ async function bundleOf(
   }
 }
 
-/** Node keeps the modules that a bundle loads by a computed name, and with them their variables. */
-const LOADS_PAST_BUNDLE = /\bimport\(|\.requireIn\(/;
+/** Node keeps the modules that a bundle loads at run time, with their variables, and the subscribers of diagnostics channels. */
+const LOADS_PAST_BUNDLE = /\bimport\(|\.requireIn\(|\bcreateRequire|diagnostics_channel/;
 let hasLoadedPastBundle = false;
 
 /** Returns whether a file that this thread loads again may get modules that it has used before. */

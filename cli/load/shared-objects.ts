@@ -2,7 +2,10 @@
  * Finds out whether a scenario has left a trace in its thread. Its modules are evaluated anew for each search, but the globals and
  * Node's modules are not, so a thread in which they have changed must not run another search.
  */
+import { EventEmitter } from 'node:events';
 import { builtinModules } from 'node:module';
+import { getDefaultHighWaterMark } from 'node:stream';
+import { inspect } from 'node:util';
 import { OUTLINE_VARIABLE } from '../../harness/host/search-process.ts';
 import { watchProperties } from '../../sim/async/changed-globals.ts';
 import { recompiledBy } from '../../sim/async/node-file.ts';
@@ -28,10 +31,34 @@ const lazyGlobals = (): [string, unknown][] =>
     LAZY_GLOBALS.test(name) ? [[name, Reflect.get(globalThis, name)]] : [],
   );
 
+/** No global leads to the prototypes of these values, which polyfills extend. */
+const SAMPLES = {
+  arrayIterator: [].values(),
+  mapIterator: new Map().values(),
+  setIterator: new Set().values(),
+  stringIterator: ''[Symbol.iterator](),
+  generator: function* (): Generator {},
+  asyncGenerator: async function* (): AsyncGenerator {},
+};
+
+/** Returns the settings that Node keeps behind accessors and functions. */
+const hiddenSettings = (): string =>
+  JSON.stringify([
+    process.cwd(),
+    EventEmitter.defaultMaxListeners,
+    inspect.defaultOptions,
+    [false, true].map(getDefaultHighWaterMark),
+    process.getBuiltinModule('node:buffer').INSPECT_MAX_BYTES,
+  ]);
+
 /** Returns the objects that all scenarios of a thread can reach, each with its shortest path. */
 function sharedObjects(): [string, object][] {
   const modules = builtinModules.filter((name) => !SKIPPED_MODULES.test(name));
-  const roots = [...lazyGlobals(), ...modules.map((name) => [name, process.getBuiltinModule(name)] as const)];
+  const roots = [
+    ...lazyGlobals(),
+    ...Object.entries(SAMPLES),
+    ...modules.map((name) => [name, process.getBuiltinModule(name)] as const),
+  ];
   const found = new Map<object, { readonly path: string; readonly depth: number }>();
   const add = (path: string, value: unknown, depth: number): void => {
     if (isOwner(value) && depth <= DEPTH && !found.has(value) && !NODES_OWN.test(path))
@@ -68,6 +95,7 @@ export class SharedObjects {
   readonly #globals = lazyGlobals();
   readonly #changes = watchProperties(sharedObjects());
   readonly #timers = timerCount();
+  readonly #settings = hiddenSettings();
 
   /** Forgets the files of a finished search. Returns whether the thread is as it was, so that it may run another. */
   reset(): boolean {
@@ -75,6 +103,7 @@ export class SharedObjects {
     return (
       !mayShareModules() &&
       timerCount() === this.#timers &&
+      hiddenSettings() === this.#settings &&
       this.#globals.every(([name, value]) => Object.is(Reflect.get(globalThis, name), value)) &&
       this.#changes().every(([name, global]) => name.endsWith(OUTLINE_VARIABLE) || isSimulators(global))
     );

@@ -100,7 +100,7 @@ export function regressionText(
   const flags = Object.entries(params).map(
     ([name, value]) => ` ${isForTest ? 'the parameter' : '--param'} ${name}=${String(value)}`,
   );
-  const advice = `${why}to pin this one run, paste into a copy of the scenario${flags.length === 0 ? '' : `, and run it with${flags.join(isForTest ? ' and' : '')}`}`;
+  const advice = `${why}to pin one failing run, paste into a copy of the scenario${flags.length === 0 ? '' : `, and run it with${flags.join(isForTest ? ' and' : '')}`}`;
   if (!isDesign && !isCompose) {
     const calls = faults.map((fault) => `  ${constructorCall(fault)},`);
     const list = calls.length === 0 ? ['faults: () => [],'] : ['faults: () => [', ...calls, '],'];
@@ -111,7 +111,7 @@ export function regressionText(
     if (isForTest) return { advice: `${why}keep the repro, and pass its path as assertHolds.from`, lines: [] };
     const options = `${seed === undefined ? '' : ` --seed ${seed}`}${flags.join('')}`;
     return {
-      advice: `${why}to pin this one run, save these faults, and run it with${options} --faults <file>`,
+      advice: `${why}to pin one failing run, save these faults, and run it with${options} --faults <file>`,
       lines: [JSON.stringify(faults)],
     };
   }

@@ -76,6 +76,12 @@ describe('successive searches of files @slow', () => {
     ['a fixed global', { top: "Object.defineProperty(globalThis, 'trace', { value: 1 })" }, 'globalThis.trace'],
     ['a prototype, from a node', { node: 'Response.prototype.trace = 1' }, 'Response.prototype.trace'],
     ['the environment', { top: "process.env.TRACE = '1'" }, 'process.env.TRACE'],
+    ['a prototype without a name', { top: '[].values().__proto__.__proto__.trace = 1' }, '[].values().trace'],
+    [
+      'a setting of Node',
+      { top: "import { inspect } from 'node:util'; inspect.defaultOptions.depth = 9" },
+      "{ 9: 1 }[process.getBuiltinModule('node:util').inspect.defaultOptions.depth]",
+    ],
     ['a listener', { top: "process.on('trace', () => {})" }, "process.listeners('trace')[0]"],
     [
       'a module of Node',
@@ -91,6 +97,15 @@ describe('successive searches of files @slow', () => {
     const url = pathToFileURL(written('outside.mjs', 'export const counter = { loads: 0 };')).href;
     const top = `const { counter } = await import(['${url}'].join()); counter.loads++`;
     expect([1, 2].map(() => seen(showing('counter.loads', { top })))).toEqual(['1', '1']);
+  });
+
+  test('do not share a module that createRequire has loaded', () => {
+    const top =
+      "import { createRequire } from 'node:module'; const word = createRequire(import.meta.url)('./word.json')";
+    for (const word of ['old', 'new']) {
+      written('word.json', JSON.stringify(word));
+      expect(seen(showing('word', { top }))).toBe(word);
+    }
   });
 
   test('continue after a file that cannot be loaded, and after their process has been killed', () => {
