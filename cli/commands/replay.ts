@@ -18,6 +18,7 @@ import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { parseWallTime } from '../../harness/host/parse-values.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
+import type { RunEntry } from '../../reports/index.ts';
 import { repetitionText, replayObstacle } from '../../reports/model/run-outline.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { exitOf } from '../host/print-error.ts';
@@ -44,6 +45,19 @@ function debuggerFor(
   if (time !== undefined && time > end)
     throw new ConfigError('--at', at, `a time within the run, which ends at ${instantText(end)}`);
   return (failedAt) => debugReplay(scenario, repro, { at: time ?? failedAt, port }, terminal);
+}
+
+/** Returns the next step after a replay that differs from its repro, if there is one. */
+function adviceOn({ replay }: RunEntry, repro: Repro, retestCommand: string): string | undefined {
+  const hasFailed = repro.status === 'violated';
+  const retest = repro.order === undefined ? `run: ${retestCommand}` : 'search again with --order';
+  if (replay?.release !== undefined) {
+    const exact = `Orrery ${replay.release} wrote this repro, and repeats it exactly if the code is unchanged`;
+    return hasFailed ? `${exact}; to look for its failure with this release, ${retest}` : exact;
+  }
+  return replay?.outcome === 'passes now' && hasFailed
+    ? `the bug may only have moved; to find out, ${retest}`
+    : undefined;
 }
 
 export async function replayFile(args: ReplayArguments, terminal: Terminal): Promise<ExitCode> {
@@ -92,10 +106,7 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   terminal[documentOnStdout(reporters) ? 'err' : 'out'](printable(repetitionText(final) as string));
   if (final.divergence !== undefined) return ExitCode.diverged;
   if (replayObstacle(result) !== undefined) return ExitCode.undecided;
-  const outcome = entry.replay?.outcome;
-  if (outcome === 'passes now' && repro.status === 'violated') {
-    const advice = repro.order === undefined ? `run: ${retestCommandFor(one, path)}` : 'search again with --order';
-    terminal.err(printable(`the bug may only have moved; to find out, ${advice}`));
-  }
-  return outcome === 'identical' ? ExitCode.asExpected : ExitCode.diverged;
+  const advice = adviceOn(entry, repro, retestCommandFor(one, path));
+  if (advice !== undefined) terminal.err(printable(advice));
+  return entry.replay?.outcome === 'identical' ? ExitCode.asExpected : ExitCode.diverged;
 }

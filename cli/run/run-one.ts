@@ -200,7 +200,8 @@ export async function replayForEntry(
       replayCommand: replayCommandFor(path),
       ...inDocker(one, result),
     };
-    return { ...report.finish(entry, { recorded }), replay: { outcome, recordedDigest: repro.digest } };
+    const release = repro.engine === result.version || repro.digest === result.digest ? {} : { release: repro.engine };
+    return { ...report.finish(entry, { recorded }), replay: { outcome, recordedDigest: repro.digest, ...release } };
   });
 }
 

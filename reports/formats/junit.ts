@@ -8,7 +8,7 @@ import { errorOf, isBroken, nameOf, type ReportEntry, seedOf } from '../model/en
 import { locatedSentence } from '../../explain/facts/headline.ts';
 import { escapeMarkup } from '../base/markup.ts';
 import { markOfStatus, type Outline, type ReportStatus, type Section } from '../model/report.ts';
-import { runOutline } from '../model/run-outline.ts';
+import { replayOutcomeText, runOutline } from '../model/run-outline.ts';
 import { runSections } from '../model/run-sections.ts';
 import { warningSection } from '../model/warning-sections.ts';
 import { sectionLines } from '../print/terminal.ts';
@@ -123,6 +123,6 @@ function factsOf(entry: ReportEntry): readonly string[] {
     `status: ${status}`,
     `expectation: ${expectation.text}`,
     `virtual time: ${instant(engine.reached)}`,
-    ...(entry.replay === undefined ? [] : [`replay: ${entry.replay.outcome}`]),
+    ...(entry.replay === undefined ? [] : [`replay: ${replayOutcomeText(entry.replay)}`]),
   ];
 }

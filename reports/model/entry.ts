@@ -57,7 +57,12 @@ export interface RunEntry extends ScenarioLabels {
   /** Describes how a repetition of the run differed from it. */
   readonly divergence?: string;
   /** If the run replays a repro, the result of their comparison, which decides the exit code. */
-  readonly replay?: { readonly outcome: ReplayOutcome; readonly recordedDigest: string };
+  readonly replay?: {
+    readonly outcome: ReplayOutcome;
+    readonly recordedDigest: string;
+    /** The release that wrote the repro, if it is not this one and the digests differ. */
+    readonly release?: string;
+  };
   /**
    * The summary, if it was computed from more data than `result` retains.
    * @defaultValue `summariseRun(result)`

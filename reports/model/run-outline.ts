@@ -22,11 +22,17 @@ export function replayObstacle({ status, verdicts }: RunResult): string | undefi
     : undefined;
 }
 
+/** Another release may simulate the same repro differently, so a pass does not show that the failure is gone. */
+export const replayOutcomeText = ({ outcome, release }: NonNullable<Run['replay']>): string =>
+  outcome === 'passes now' && release !== undefined
+    ? `differs from the run of Orrery ${release}, so its pass does not show a fix`
+    : outcome;
+
 /** Describes the comparison with another run, if there was one. */
 export function repetitionText({ result, divergence, replay }: Run): string | undefined {
   if (divergence !== undefined || replay === undefined) return divergence;
   const obstacle = replayObstacle(result);
-  const outcome = obstacle === undefined ? replay.outcome : `no verdict, because ${obstacle}`;
+  const outcome = obstacle === undefined ? replayOutcomeText(replay) : `no verdict, because ${obstacle}`;
   return `replay: ${outcome} (digest ${result.digest}, recorded ${replay.recordedDigest})`;
 }
 

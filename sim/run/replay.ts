@@ -169,7 +169,7 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
   return { ...repro, schemaVersion: REPRO_SCHEMA_VERSION, streams: streamsOf(repro), ...legacyOf(repro) };
 }
 
-/** The result of comparing a replay with its repro. */
+/** The result of comparing a replay with its repro. `passes now` shows no fix: another release or other code can change the timing. */
 export type ReplayOutcome = 'identical' | 'same verdict, different trace' | 'passes now' | 'another failure';
 
 /** The result of `replay`. */
