@@ -2,12 +2,14 @@
 import { readdirSync } from 'node:fs';
 import { SCENARIO_NAMES } from '../../compat/scenario-names.ts';
 import { apiEntry, functionOf, markdownOf, paragraphs, returnTypeOf, table } from './api-entry.ts';
+import { commonNames } from './common-names.ts';
 import { exportedNames, findDeclaration, headerOf, sourceFile } from './declarations.ts';
 import { optionTypeSections, type ApiPage, type Named as Export } from './option-types.ts';
 
 /** Types are documented through the functions that take them, or as option types. These are among the exports. */
 const TYPES = [
   'Actor',
+  'AsyncNode',
   'Context',
   'CustomComponentContext',
   'CallOptions',
@@ -153,6 +155,8 @@ function deprecatedPage(): string {
   );
 }
 
+const CORE_PAGE = 'docs/reference/api/core.md';
+
 export function apiPages(): Record<string, string> {
   const elsewhere = new Set(
     ['faults', 'check', 'search', 'experiment'].flatMap((part) => exportedNames(sourceFile(`sim/${part}/index.ts`))),
@@ -163,7 +167,6 @@ export function apiPages(): Record<string, string> {
     'docs/reference/deprecated.md': deprecatedPage(),
     'docs/reference/faults.md': faultsPage(),
     'docs/reference/checks.md': page('Checks', 'sim/check/index.ts', 'orrery/check', checks),
-    'docs/reference/api/core.md': page('Core API', 'sim/index.ts', 'orrery', section('Exports', core)),
     ...Object.fromEntries(
       OTHER_ENTRY_POINTS.map(([name, title, index]) => [
         `docs/reference/api/${name}.md`,
@@ -172,6 +175,9 @@ export function apiPages(): Record<string, string> {
     ),
     ...modelPages(),
   };
+  const coreExports = section('Exports', core);
+  const opening = commonNames({ ...pages, [CORE_PAGE]: coreExports });
+  pages[CORE_PAGE] = page('Core API', 'sim/index.ts', 'orrery', paragraphs(opening, coreExports));
   const apiPage = (name: string, index: string, entries = exportsOf(index)): ApiPage => ({
     path: `docs/reference/${name}.md`,
     index,
