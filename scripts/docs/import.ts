@@ -179,9 +179,9 @@ const table = (header: string, rows: readonly string[]): string => [header, '|--
 export function importPages(): Record<string, string> {
   const page = [
     '# Import mappings',
-    'Each row is the result of [`orrery import`](../guides/import-compose-or-kubernetes.md) on a small project. Service times and the memory per request are guesses.',
+    'Each row is the result of [`orrery import`](../guides/derive-a-design.md#import-deployment-files) on a small project. Service times and the memory per request are guesses.',
     '## Images',
-    'These are common images, each as the only dependency of one server. The types of Redis, connection poolers and proxies [depend on their use](../guides/import-compose-or-kubernetes.md#how-types-and-calls-are-inferred).',
+    'These are common images, each as the only dependency of one server. The types of Redis, connection poolers and proxies [depend on their use](../guides/derive-a-design.md#how-types-and-calls-are-inferred).',
     table('| Image | Type |', imageRows()),
     ...SECTIONS.flatMap((section) => {
       const rows = section.settings.map((setting) => settingRow(section, setting));

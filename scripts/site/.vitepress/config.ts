@@ -3,17 +3,26 @@ import { defineConfig, type DefaultTheme, type MarkdownRenderer } from 'vitepres
 import { copyableCode } from './copyable-code.ts';
 import { search } from './search.ts';
 
+const titleOf = (section: string): string => section.slice(0, section.indexOf('\n'));
+
+/** Returns the first link of each line, so a table row gives only its tutorial. */
+const linksIn = (markdown: string): DefaultTheme.SidebarItem[] =>
+  [...markdown.matchAll(/^.*?\[(.*?)\]\((.*?)\.md\)/gm)].map(([, text, path = '']) => ({
+    text,
+    link: new URL(path, 'file:///docs/').pathname,
+  }));
+
 /** The sidebar is the manual's table of contents. */
 function readSidebar(): DefaultTheme.SidebarItem[] {
   const [, ...sections] = readFileSync(new URL('../../../docs/README.md', import.meta.url), 'utf8').split(/^## /m);
-  return sections.map((section, index) => ({
-    text: section.slice(0, section.indexOf('\n')),
-    collapsed: index > 1,
-    items: [...section.matchAll(/^- \[(.*?)\]\((.*?)\.md\)/gm)].map(([, text, path = '']) => ({
-      text,
-      link: new URL(path, 'file:///docs/').pathname,
-    })),
-  }));
+  return sections.map((section, index) => {
+    const [ungrouped = '', ...groups] = section.split(/^### /m);
+    return {
+      text: titleOf(section),
+      collapsed: index > 1,
+      items: [...linksIn(ungrouped), ...groups.map((group) => ({ text: titleOf(group), items: linksIn(group) }))],
+    };
+  });
 }
 
 /** The manual is plain Markdown: its only HTML is the line break in a table, and `{{…}}` is no Vue template. */
