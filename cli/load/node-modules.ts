@@ -11,7 +11,7 @@ import { declareFiles, FILES } from './placeholders.ts';
 const idOf = (specifier: string): string => specifier.replace(/^node:/, '');
 
 const READER = declareFiles('files');
-const PROMISES = `{ readFile: async (...a) => files.readFileSync(...a), readdir: async (...a) => files.readdirSync(...a) }`;
+const PROMISES = `{ ...files.builtIn('fs/promises'), readFile: async (...a) => files.readFileSync(...a), readdir: async (...a) => files.readdirSync(...a) }`;
 
 /** The parts of `node:fs` that the scenario's own files can import. */
 const DATA_MODULES: Readonly<Record<string, string>> = {
@@ -20,8 +20,9 @@ export const { readFileSync, readdirSync, existsSync } = files;
 export const promises = ${PROMISES};
 export default { ...files.builtIn('fs'), promises };`,
   'fs/promises': `${READER}
-export const { readFile, readdir } = ${PROMISES};
-export default { readFile, readdir };`,
+const promises = ${PROMISES};
+export const { readFile, readdir } = promises;
+export default promises;`,
 };
 
 /** An ES module has no `require`, so a CommonJS package gets the module through this one. */

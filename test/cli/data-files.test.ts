@@ -50,3 +50,20 @@ test.each([`import { writeFileSync as f } from 'node:fs';`, `import { connect as
     await expect(loadWith({ 'scenario.ts': `${line} export default f;` })).rejects.toThrow('readFileSync');
   },
 );
+
+test.each(["import fs from 'node:fs/promises'", "import all from 'node:fs'; const fs = all.promises"])(
+  'a write after %s leaves the run undecided, even if the error is caught',
+  async (line) => {
+    const { scenario } = await loadWith({
+      'scenario.ts': `${line};
+        import { always, defineScenario, holds } from 'orrery';
+        const start = () => { try { fs.writeFile('', ''); } catch {} };
+        export default defineScenario({
+          name: 'writes', question: 'Does it write?', duration: '1s', expect: holds(),
+          build: ({ world }) => ({ node: world.node('a', { actor: { role: 'writer', init: () => ({}), start } }) }),
+          checks: () => [always('nothing', () => true)],
+        });`,
+    });
+    expect(run(scenario).status).toBe('undecided');
+  },
+);

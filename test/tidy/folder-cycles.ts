@@ -3,15 +3,18 @@ import { dirname } from 'node:path';
 import type { Rule } from './finding.ts';
 import { isProduct } from './layers.ts';
 
+/** A world owns its host and its guards, and both act on that world, so its subfolders only group the files of one layer. */
+const layerOf = (path: string): string => (path.startsWith('sim/world/') ? 'sim/world' : dirname(path));
+
 export const folderCycles: Rule = (modules) => {
   /** The first import from one folder to another. */
   const edges = new Map<string, Map<string, { path: string; line: number }>>();
   for (const { path, imports } of modules.filter((module) => isProduct(module.path))) {
-    const from = dirname(path);
+    const from = layerOf(path);
     const targets = edges.get(from) ?? new Map();
     edges.set(from, targets);
     for (const { target = path, line } of imports) {
-      const to = dirname(target);
+      const to = layerOf(target);
       if (to !== from && !targets.has(to)) targets.set(to, { path, line });
     }
   }
