@@ -4,10 +4,17 @@ import { repeatable } from './shared-options.ts';
 
 const CI_SYSTEMS = ['github', 'gitlab', 'none'] as const;
 export const RUNNERS = ['node', 'vitest', 'jest'] as const;
+export const TEMPLATES = ['class', 'client-server', 'protocol', 'design', 'compose'] as const;
 
 export const initOptions = <T>(command: Argv<T>) =>
   command
     .positional('folder', { type: 'string', default: '.', describe: 'Project folder, created if it does not exist' })
+    .option('template', {
+      choices: TEMPLATES,
+      requiresArg: true,
+      describe: 'What you have. Writes the files of its tutorial, with a bug to find',
+      defaultDescription: 'a question on a terminal, and otherwise a starter design',
+    })
     .option(
       'from',
       repeatable(
@@ -35,12 +42,6 @@ export const initOptions = <T>(command: Argv<T>) =>
       default: false,
       describe: 'Write the scenario for an async class instead of an actor. Implies --typescript',
     })
-    .option('class', {
-      type: 'boolean',
-      default: false,
-      describe:
-        'Write an async class with a bug, and an exercise that finds it. Implies --typescript. Not with --async',
-    })
     .option('ci', {
       choices: CI_SYSTEMS,
       default: 'github' as const satisfies (typeof CI_SYSTEMS)[number],
@@ -50,6 +51,6 @@ export const initOptions = <T>(command: Argv<T>) =>
     .option('test', {
       choices: RUNNERS,
       requiresArg: true,
-      describe: 'Test runner to write the test for. Implies --typescript',
+      describe: 'Test runner to write the test for. Without --template, it implies --typescript',
       defaultDescription: 'the project’s runner, or node',
     });

@@ -4,8 +4,8 @@ export type Example = [command: string, description: string];
 
 export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   init: [
-    ['orrery init shop', 'Create a project with a YAML design'],
-    ['orrery init --class', 'Add an exercise and a test for one async class'],
+    ['orrery init', 'Ask what you have, or set up the Compose project in this folder'],
+    ['orrery init cache --template class', 'Create a project with the files of the tutorial for a class'],
     ['orrery init --async', 'Add a scenario and a test for a class on an async node'],
     ['orrery init --test vitest', 'Add a TypeScript scenario and a Vitest test'],
     ['orrery init --from compose.yaml', 'Write a scenario that runs the services of a Compose file'],

@@ -18,14 +18,15 @@ interface InitFromArguments extends ComposeFlags {
   readonly from: readonly string[];
   readonly test?: string | undefined;
   readonly async?: boolean;
-  readonly class?: boolean;
+  readonly template?: string | undefined;
 }
 
 export function initFromCompose(given: InitFromArguments, terminal: Terminal): ExitCode {
-  const { from, test } = given;
+  const { from, template, test } = given;
   if (given.folder === '') throw new ConfigError('folder', given.folder, 'a folder, such as test');
-  for (const flag of ['async', 'class'] as const)
-    if (given[flag] === true) throw new ConfigError(`--${flag}`, true, 'no such flag with --from, which runs programs');
+  if (given.async === true) throw new ConfigError('--async', true, 'no such flag with --from, which runs programs');
+  if (template !== undefined)
+    throw new ConfigError('--template', template, 'no value together with --from, which uses your own project');
   if (test !== undefined) throw new ConfigError('--test', test, 'no value together with --from, which writes no test');
   const folder = resolve(given.folder);
   const shown = relative('.', join(folder, 'compose.orrery.ts'));

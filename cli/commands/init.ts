@@ -1,86 +1,140 @@
 /**
- * `orrery init`: adds a starter design, or settings for a Compose file, and a CI workflow to a new or existing folder.
- * It never overwrites a file.
+ * `orrery init`: adds a tutorial's files, a starter or settings for a Compose file, and a CI workflow to a new or existing
+ * folder. It never overwrites a file.
  */
 import { existsSync, lstatSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { composeFileIn } from '../compose/files.ts';
 import { composeStarter, type ComposeStarter } from '../project/compose-starter.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
-import { ExitCode } from '../host/exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../../harness/host/files.ts';
-import { designPlan, nextCommands, scenarioPlan, type CodePlan, type Plan } from '../project/init-plan.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
+import { askTemplate, templateCommands } from '../project/ask-template.ts';
+import { TUTORIALS, tutorialFiles, type File, type Template } from '../project/tutorials.ts';
+import {
+  designPlan,
+  scenarioPlan,
+  starterCommands,
+  tutorialCommands,
+  tutorialPlan,
+  type Plan,
+  type StarterPlan,
+} from '../project/init-plan.ts';
 import { STARTER_DESIGN } from '../project/templates/design.ts';
-import { starterClass, starterExercise } from '../project/templates/exercise.ts';
 import { starterNode, starterScenario } from '../project/templates/scenario.ts';
 import { githubWorkflow, gitlabWorkflow } from '../project/templates/ci-workflows.ts';
 import { compilerText, EDITOR, IGNORED, jestConfigText, packageText } from '../project/templates/settings.ts';
-import { moduleName, testText, type Starter } from '../project/templates/test.ts';
+import { testText, tutorialTest } from '../project/templates/test.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { initOptions } from '../args/init-options.ts';
 
 type InitArguments = Omit<ArgumentsOf<typeof initOptions>, 'from'>;
 
-const OTHER_STARTERS = `
-To test one async class, such as a queue or a cache, start from: orrery init --class
-To test async classes that use a network or a disk, start from: orrery init --async`;
+const wantsCode = ({ typescript, async, test }: InitArguments): boolean => typescript || async || test !== undefined;
 
-function starterOf({ async, class: isClass }: InitArguments): Starter {
-  if (async && isClass)
-    throw new ConfigError('--class', true, 'either --class, for one class in one process, or --async, for nodes');
-  if (isClass) return 'class';
-  return async ? 'async' : 'actor';
+/** Asks for the template if the user is at a terminal, and neither a flag nor a Compose file gives the answer. */
+export async function askAndInit(given: InitArguments, terminal: Terminal): Promise<ExitCode> {
+  if (given.folder === '') throw new ConfigError('folder', given.folder, 'a folder, such as designs');
+  checkWritable(given.folder, 'folder');
+  const isInteractive =
+    process.stdin.isTTY && terminal.live !== undefined && terminal.width !== undefined && !process.env['CI'];
+  const isAnswered =
+    given.template !== undefined || wantsCode(given) || composeFileIn(resolve(given.folder)) !== undefined;
+  const template = isInteractive && !isAnswered ? await askTemplate(process.stdin, process.stderr) : given.template;
+  return template === undefined ? initProject(given, terminal) : initTutorial(template, given, terminal);
 }
 
 export function initProject(given: InitArguments, terminal: Terminal): ExitCode {
-  const { folder, ci, typescript, test } = given;
-  const starter = starterOf(given);
-  if (folder === '') throw new ConfigError('folder', folder, 'a folder, such as designs');
-  checkWritable(folder, 'folder');
-  const isCode = typescript || starter !== 'actor' || test !== undefined;
-  const plan = isCode ? scenarioPlan(resolve(folder), test, starter) : designPlan(resolve(folder));
-  const file = plan.code === undefined ? composeFileIn(plan.folder) : undefined;
+  const { ci, async, test } = given;
+  const folder = resolve(given.folder);
+  const plan = wantsCode(given) ? scenarioPlan(folder, test, async ? 'async' : 'actor') : designPlan(folder);
+  const file = plan.code === undefined ? composeFileIn(folder) : undefined;
   const found = file === undefined ? undefined : composeStarter(file, plan);
   if (typeof found === 'string') terminal.out(`The Compose file cannot run, so this is a design project. ${found}\n`);
   const compose = typeof found === 'string' ? undefined : found;
-  const written: string[] = [];
-  const left: string[] = [];
-  for (const [path, text] of filesOf(plan, ci, compose)) {
-    const shown = relative('.', path);
-    if (isThere(path)) left.push(shown);
-    else {
-      writeAtomically(path, text);
-      written.push(shown);
-    }
+  const sources = compose === undefined ? starterFiles(plan) : [compose.settings];
+  writeFiles([...sources, ...projectFiles(plan, ci, compose)], terminal);
+  reportWorkflowPlace(plan, ci, terminal);
+  const lines = compose?.lines ?? [...nextLines(starterCommands(plan)), '', templateCommands(plan.package.tool.exec)];
+  terminal.out(lines.join('\n'));
+  return ExitCode.asExpected;
+}
+
+function initTutorial(template: Template, given: InitArguments, terminal: Terminal): ExitCode {
+  const plan = tutorialPlan(resolve(given.folder), template, given.test);
+  const { folder, code } = plan;
+  for (const flag of ['typescript', 'async'] as const)
+    if (given[flag]) throw new ConfigError(`--${flag}`, true, 'no such flag with --template, which selects the files');
+  if (given.test !== undefined && code === undefined)
+    throw new ConfigError('--test', given.test, `no value with --template ${template}, which writes no test`);
+  const { sources, test } = tutorialFiles(template);
+  const existing = sources.map(([name]) => name).filter((name) => isThere(join(folder, name)));
+  // A reader who has followed the tutorial by hand has all its files. Any other file would be mistaken for one of them.
+  if (existing.length > 0 && existing.length < sources.length) {
+    const advice = `Give a new folder, as in: orrery init tutorial --template ${template}`;
+    throw new Exit(ExitCode.usage, `the tutorial's files would mix with your ${existing.join(', ')}. ${advice}`);
   }
-  for (const path of written) terminal.out(`created  ${path}`);
-  for (const path of left) terminal.out(`skipped  ${path} (already exists)`);
-  const { root, place } = plan.recipe;
+  const files = sources.map(([name, text]): File => [join(folder, name), text]);
+  if (code !== undefined && test !== undefined) {
+    const isInRoot = dirname(plan.package.file) === folder;
+    files.push([join(folder, code.test), tutorialTest(test[1], code.runner, code.jest, isInRoot)]);
+  }
+  writeFiles(files, terminal);
+  // The Compose file is read from the disk, so it must be written first.
+  const found = template === 'compose' ? composeStarter(join(folder, 'compose.yaml'), plan) : undefined;
+  if (typeof found === 'string') throw new Exit(ExitCode.usage, `the Compose file cannot run. ${found}`);
+  writeFiles([...(found === undefined ? [] : [found.settings]), ...projectFiles(plan, given.ci, found)], terminal);
+  reportWorkflowPlace(plan, given.ci, terminal);
+  const { failure, page } = TUTORIALS[template];
+  const outcome = existing.length === 0 ? [`The orrery command finds ${failure}.`] : [];
+  const needs =
+    template === 'compose' ? ['It needs PostgreSQL 14 or later, installed but not necessarily running.'] : [];
+  const tutorial = `The tutorial explains the failure and its fix: ${shownPage(page, plan)}`;
+  terminal.out([...nextLines(tutorialCommands(plan, template)), '', ...outcome, ...needs, tutorial].join('\n'));
+  return ExitCode.asExpected;
+}
+
+/** Returns the path of a page of the manual: in the project's packages if Orrery is installed there. */
+function shownPage(page: string, { package: packaged }: Plan): string {
+  const installed = join(dirname(packaged.file), 'node_modules/orrery', page);
+  return existsSync(installed) ? relative('.', installed) : inPackage(page);
+}
+
+const nextLines = (commands: readonly string[]): readonly string[] => [
+  '',
+  'Next:',
+  ...commands.map((line) => `  ${line}`),
+];
+
+function writeFiles(files: readonly File[], terminal: Terminal): void {
+  const left = files.filter(([path]) => isThere(path));
+  for (const [path, text] of files.filter((file) => !left.includes(file))) {
+    writeAtomically(path, text);
+    terminal.out(`created  ${relative('.', path)}`);
+  }
+  for (const [path] of left) terminal.out(`skipped  ${relative('.', path)} (already exists)`);
+}
+
+function reportWorkflowPlace({ recipe: { root, place } }: Plan, ci: InitArguments['ci'], terminal: Terminal): void {
   if (ci !== 'none' && root !== place)
     terminal.out(`The CI workflow only runs from the repository root. Move it to ${quoted(relative('.', root))}`);
-  terminal.out((compose?.lines ?? ['', 'Next:', ...nextCommands(plan).map((command) => `  ${command}`)]).join('\n'));
-  if (starter === 'class')
-    terminal.out('\nThe search and the test fail, because the class has a bug. A comment in it gives the fix.');
-  if (starter === 'actor' && compose === undefined) terminal.out(OTHER_STARTERS);
-  return ExitCode.asExpected;
 }
 
 /** A dangling symbolic link also counts as an existing file. */
 const isThere = (path: string): boolean => existsSync(path) || lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 
-type File = readonly [path: string, text: string];
-
-function filesOf(plan: Plan, ci: InitArguments['ci'], compose?: ComposeStarter): readonly File[] {
-  const { folder, design, code, package: packaged, recipe } = plan;
+/** Returns the settings of the package, git, Jest and the editor, and the CI workflow. */
+function projectFiles(plan: Plan, ci: InitArguments['ci'], compose?: ComposeStarter): readonly File[] {
+  const { folder, code, package: packaged, recipe } = plan;
   const files: File[] = [
-    ...(code === undefined
-      ? [compose?.settings ?? ([join(folder, design), STARTER_DESIGN] as const)]
-      : codeFiles(plan, code)),
     [packaged.file, packageText({ folder, test: packaged.script, dependencies: packaged.dependencies })],
     [join(folder, '.gitignore'), IGNORED],
   ];
+  if (code?.jest?.preset !== undefined)
+    files.push([join(folder, 'jest.config.json'), jestConfigText(code.jest.preset)]);
   if (compose === undefined) files.push([join(recipe.place, '.vscode/settings.json'), EDITOR]);
   const steps = compose?.steps ?? recipe;
   if (ci === 'github') files.push([join(recipe.place, '.github/workflows/orrery.yml'), githubWorkflow(steps)]);
@@ -88,31 +142,16 @@ function filesOf(plan: Plan, ci: InitArguments['ci'], compose?: ComposeStarter):
   return files;
 }
 
-/** Returns the starter scenario, its test and the files that they need. */
-function codeFiles({ folder, design }: Plan, code: CodePlan): readonly File[] {
-  const { typed, runner, test, jest, hasCompiler, starter } = code;
+/** Returns the starter design, or the starter scenario with its test and the files that they need. */
+function starterFiles({ folder, design, code }: StarterPlan): readonly File[] {
+  if (code === undefined) return [[join(folder, design), STARTER_DESIGN]];
+  const { typed, runner, test, jest, hasCompiler, starter = 'actor' } = code;
+  const nodeFile = starter === 'async' ? design.replace('.orrery.', '.shop.') : undefined;
   const files: File[] = [
-    ...scenarioFiles(design, code).map(([name, text]): File => [join(folder, name), text]),
+    [join(folder, design), starterScenario(typed, nodeFile)],
     [join(folder, test), testText(runner, design, jest, starter)],
   ];
-  if (jest?.preset !== undefined) files.push([join(folder, 'jest.config.json'), jestConfigText(jest.preset)]);
+  if (nodeFile !== undefined) files.unshift([join(folder, nodeFile), starterNode(typed)]);
   if (typed && !hasCompiler) files.push([join(folder, 'tsconfig.json'), compilerText(runner)]);
   return files;
-}
-
-/** Returns the file of the starter's class, if it has one, and that of its scenario. The paths are file names. */
-function scenarioFiles(design: string, { starter, typed, jest }: CodePlan): readonly File[] {
-  if (starter === 'actor') return [[design, starterScenario(typed)]];
-  if (starter === 'async') {
-    const nodeFile = design.replace('.orrery.', '.shop.');
-    return [
-      [nodeFile, starterNode(typed)],
-      [design, starterScenario(typed, nodeFile)],
-    ];
-  }
-  const classFile = design.replace('.orrery.', '.queue.');
-  return [
-    [classFile, starterClass(typed)],
-    [design, starterExercise(moduleName(classFile, jest))],
-  ];
 }

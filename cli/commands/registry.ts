@@ -184,12 +184,12 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
     command(
       {
         usage: 'init [folder]',
-        describe: 'Set up a Compose project or a starter design, with CI, keeping existing files',
+        describe: 'Set up a tutorial, a starter or a Compose project, with CI, keeping existing files',
       },
       initOptions,
       async ({ from, ...args }, { terminal }) =>
         from === undefined
-          ? (await import('./init.ts')).initProject(args, terminal)
+          ? (await import('./init.ts')).askAndInit(args, terminal)
           : (await import('./init-from.ts')).initFromCompose({ ...args, from }, terminal),
     ),
     command(

@@ -8,7 +8,9 @@ export interface Tool {
   readonly lock: string;
   readonly clean: readonly string[];
   readonly install: string;
+  /** Adds a development dependency. */
   readonly add: string;
+  readonly addAtRuntime: string;
   readonly exec: string;
   readonly test: string;
 }
@@ -18,6 +20,7 @@ const NPM: Tool = {
   clean: ['npm ci'],
   install: 'npm install',
   add: 'npm install --save-dev',
+  addAtRuntime: 'npm install',
   exec: 'npx',
   test: 'npm test',
 };
@@ -30,6 +33,7 @@ const TOOLS: readonly Tool[] = [
     clean: [...COREPACK, 'pnpm install --frozen-lockfile'],
     install: 'pnpm install',
     add: 'pnpm add --save-dev',
+    addAtRuntime: 'pnpm add',
     exec: 'pnpm exec',
     test: 'pnpm test',
   },
@@ -38,6 +42,7 @@ const TOOLS: readonly Tool[] = [
     clean: [...COREPACK, 'yarn install --frozen-lockfile'],
     install: 'yarn install',
     add: 'yarn add --dev',
+    addAtRuntime: 'yarn add',
     exec: 'yarn',
     test: 'yarn test',
   },

@@ -11,19 +11,23 @@ import { findUp } from '../../harness/host/find-up.ts';
 import { nearestWith, toolOf, type Tool } from '../host/install-commands.ts';
 import { jestSetup } from './jest-setup.ts';
 import type { JestSetup, Runner, Starter } from './templates/test.ts';
+import { POLLS_PACKAGES, TUTORIALS, tutorialFiles, type Template } from './tutorials.ts';
 import { isInside, withSlashes } from '../../programs/os/base/host-paths.ts';
 
 export interface Plan {
   readonly folder: string;
-  /** The file name of the YAML design or the scenario. */
-  readonly design: string;
   /** The test of a scenario in code. A YAML design has none. */
   readonly code?: CodePlan;
   readonly package: PackagePlan;
   readonly recipe: WorkflowPlan;
 }
 
-export interface CodePlan {
+export interface StarterPlan extends Plan {
+  /** The file name of the YAML design or the scenario. */
+  readonly design: string;
+}
+
+interface CodePlan {
   readonly runner: Runner;
   /** Whether to write TypeScript, which requires a runner that can read it. */
   readonly typed: boolean;
@@ -32,7 +36,8 @@ export interface CodePlan {
   readonly jest: JestSetup | undefined;
   /** Whether a `tsconfig.json` already applies to the folder. */
   readonly hasCompiler: boolean;
-  readonly starter: Starter;
+  /** Absent for the test of a tutorial. */
+  readonly starter?: Starter;
 }
 
 interface PackagePlan {
@@ -44,8 +49,12 @@ interface PackagePlan {
   readonly dependencies: Readonly<Record<string, string>>;
   /** The packages that still have to be installed, as npm specifiers. */
   readonly missing: readonly string[];
+  /** The same for packages that are no development dependencies. */
+  readonly missingAtRuntime: readonly string[];
   /** Whether the package has no working `test` script. */
   readonly wantsScript: boolean;
+  /** Whether the files need `"type": "module"`, which the package lacks. */
+  readonly wantsModule: boolean;
   readonly tool: Tool;
 }
 
@@ -76,13 +85,47 @@ const dependenciesOf = ({ dependencies, devDependencies }: PackageJson): Readonl
 });
 
 /** Returns the plan for a YAML design. */
-export function designPlan(folder: string): Plan {
+export function designPlan(folder: string): StarterPlan {
   const plan = { folder, design: 'first-design.orrery.yaml', package: packagePlan(folder) };
   return { ...plan, recipe: workflowFor(plan) };
 }
 
 /** Returns the plan for a scenario in code, with a test for the given runner or else the project's. */
-export function scenarioPlan(folder: string, asked?: Runner, starter: Starter = 'actor'): Plan {
+export function scenarioPlan(folder: string, asked?: Runner, starter: Starter = 'actor'): StarterPlan {
+  const { isModule, ...setup } = testSetup(folder, asked);
+  const [design, test] = namesFor('first-design', setup.runner, setup.typed, isModule);
+  const code = { ...setup, test, starter };
+  const plan = { folder, design, code, package: packagePlan(folder, code) };
+  return { ...plan, recipe: workflowFor(plan) };
+}
+
+/** Returns the plan for the files of a tutorial. */
+export function tutorialPlan(folder: string, template: Template, asked?: Runner): Plan {
+  const [name] = tutorialFiles(template).test ?? [];
+  const code = name === undefined ? undefined : tutorialCode(folder, name, asked);
+  const packaged = template === 'compose' ? pollsPackage(folder) : packagePlan(folder, code);
+  const plan = { folder, ...(code && { code }), package: packaged };
+  return { ...plan, recipe: workflowFor(plan) };
+}
+
+/** The search loads the tutorial's TypeScript, so the test for `node --test` is JavaScript in every version of Node. */
+function tutorialCode(folder: string, nodeTest: string, asked?: Runner): CodePlan {
+  const { isModule, ...setup } = testSetup(folder, asked);
+  if (setup.runner === 'node') return { ...setup, typed: false, test: nodeTest };
+  const [, test] = namesFor(nodeTest.replace(/\..*/, ''), setup.runner, setup.typed, isModule);
+  return { ...setup, test };
+}
+
+/** The Compose tutorial's API is a package of its own, so a package above its folder stays unchanged. */
+function pollsPackage(folder: string): PackagePlan {
+  const isNew = !existsSync(join(folder, 'package.json'));
+  const plan = packagePlan(folder, undefined, isNew ? null : folder);
+  const known = isNew ? { type: 'module' } : packageAt(folder);
+  const missing = POLLS_PACKAGES.filter((name) => !Object.hasOwn(dependenciesOf(known), name));
+  return { ...plan, missingAtRuntime: missing, wantsModule: known.type !== 'module' };
+}
+
+function testSetup(folder: string, asked?: Runner): Omit<CodePlan, 'test'> & { readonly isModule: boolean } {
   const home = nearestWith(folder, 'package.json');
   const known: PackageJson = home === undefined ? { type: 'module' } : packageAt(home);
   const packages = Object.keys(dependenciesOf(known));
@@ -91,17 +134,12 @@ export function scenarioPlan(folder: string, asked?: Runner, starter: Starter = 
   const folders = [folder, home ?? folder];
   const jest = runner === 'jest' ? jestSetup({ folders, settings: known.jest, packages, hasCompiler }) : undefined;
   const typed = jest?.typed ?? (runner === 'vitest' || NODE_READS_TYPES);
-  // An exercise has other file names, so that it can join a project that has one of the other starters.
-  const stem = starter === 'class' ? 'first-exercise' : 'first-design';
-  const [design, test] = namesFor(stem, runner, typed, known.type === 'module');
-  const code = { runner, typed, test, jest, hasCompiler, starter };
-  const plan = { folder, design, code, package: packagePlan(folder, code) };
-  return { ...plan, recipe: workflowFor(plan) };
+  return { runner, typed, jest, hasCompiler, isModule: known.type === 'module' };
 }
 
-function packagePlan(folder: string, code?: CodePlan): PackagePlan {
-  const home = nearestWith(folder, 'package.json');
-  const isNew = home === undefined;
+/** `home` is the folder of the package to use, or null for a new one. */
+function packagePlan(folder: string, code?: CodePlan, home = nearestWith(folder, 'package.json') ?? null): PackagePlan {
+  const isNew = home === null;
   const wanted = {
     // A new package.json already lists orrery.
     ...(isNew ? {} : { orrery: originFor(folder) }),
@@ -115,6 +153,8 @@ function packagePlan(folder: string, code?: CodePlan): PackagePlan {
     missing: Object.entries(wanted).flatMap(([name, specifier]) => (isInstalled(folder, name) ? [] : specifier)),
     wantsScript:
       code !== undefined && home === folder && /^$|no test specified/.test(packageAt(home).scripts?.['test'] ?? ''),
+    missingAtRuntime: [],
+    wantsModule: false,
     tool: toolOf(folder),
   };
 }
@@ -193,18 +233,32 @@ export function installPlan(folder: string): { install?: string; exec: string } 
   return { exec: tool.exec, ...(isMissing && { install: `${tool.add} ${quoted(originFor(folder))}` }) };
 }
 
-/** Returns the commands to suggest next, relative to the current folder. */
-export function nextCommands({ folder, design, code, package: packaged }: Plan): readonly string[] {
-  const { isNew, missing, wantsScript, script, tool } = packaged;
+/** Returns the one command line that prepares the folder, if it needs any. */
+function setUpCommands({ folder, package: packaged }: Plan): readonly string[] {
+  const { isNew, missing, missingAtRuntime, wantsScript, wantsModule, script, tool } = packaged;
   const first = [
     ...(folder === resolve('.') ? [] : [`cd ${quoted(relative('.', folder))}`]),
     ...(isNew || missing.length > 0 ? [[tool.add, ...missing.map(quoted)].join(' ')] : []),
+    ...(missingAtRuntime.length > 0 ? [[tool.addAtRuntime, ...missingAtRuntime].join(' ')] : []),
+    ...(wantsModule ? ['npm pkg set type=module'] : []),
     ...(wantsScript ? [`npm pkg set "scripts.test=${script}"`] : []),
   ];
-  const run = `${tool.exec} orrery run`;
-  const last = code === undefined ? `${tool.exec} orrery open ${design} --browser` : testCommand(code, packaged);
-  // One run of an exercise may miss the bug of its class. The search names the file, because the project may have others.
-  const main = code?.starter === 'class' ? `${tool.exec} orrery search ${design} --bail` : run;
-  if (first.length > 0) return [first.join(' && '), main, last];
-  return main === run ? [run, `${run} --watch`, last] : [main, last];
+  return first.length > 0 ? [first.join(' && ')] : [];
 }
+
+/** Returns the commands to suggest for a starter, relative to the current folder. */
+export function starterCommands(plan: StarterPlan): readonly string[] {
+  const { design, code, package: packaged } = plan;
+  const setUp = setUpCommands(plan);
+  const run = `${packaged.tool.exec} orrery run`;
+  const last =
+    code === undefined ? `${packaged.tool.exec} orrery open ${design} --browser` : testCommand(code, packaged);
+  return setUp.length > 0 ? [...setUp, run, last] : [run, `${run} --watch`, last];
+}
+
+/** Returns the commands that lead to a tutorial's failure, relative to the current folder. */
+export const tutorialCommands = (plan: Plan, template: Template): readonly string[] => [
+  ...setUpCommands(plan),
+  `${plan.package.tool.exec} orrery ${TUTORIALS[template].command}`,
+  ...(plan.code === undefined ? [] : [testCommand(plan.code, plan.package)]),
+];

@@ -2,8 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
+import { TEMPLATES } from '../../cli/args/init-options.ts';
+import { askTemplate } from '../../cli/project/ask-template.ts';
+import { TUTORIALS } from '../../cli/project/tutorials.ts';
 import { scenarioPlan } from '../../cli/project/init-plan.ts';
 import { ORRERY } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
@@ -57,8 +61,8 @@ describe('by default', () => {
     expect(nextIn(out).slice(1)).toEqual(['npx orrery run', 'npx orrery open first-design.orrery.yaml --browser']);
   });
 
-  test('it offers the starters for async classes', () => {
-    expect(out.match(/orrery init --\w+/g)).toEqual(['orrery init --class', 'orrery init --async']);
+  test('without a terminal, it lists the templates', () => {
+    expect(out.match(/(?<=orrery init --template )\S+/g)).toEqual(TEMPLATES);
   });
 
   test('the design passes, and fails after the change that its comment suggests @slow', () => {
@@ -113,53 +117,84 @@ test.each([
   },
 );
 
-describe('with --class', () => {
-  const CHECK = 'task has at most 2 calls at once';
+describe('with --template', () => {
   const JEST = resolve('node_modules/jest/bin/jest.js');
-  const jestProject = (devDependencies) => ({ 'package.json': JSON.stringify({ devDependencies }) });
+  const project = (devDependencies) => ({ 'package.json': JSON.stringify({ devDependencies }) });
+  const suggestedIn = (out) => nextIn(out).find((line) => line.startsWith('npx orrery '));
 
-  /** Replaces the line after the comment with the code that the comment gives. */
-  function applyFix(folder) {
-    const file = join(
-      folder,
-      readdirSync(folder).find((name) => name.includes('.queue.')),
-    );
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/\/\/ The bug: .* with: (.*)\n.*/, '$1'));
-  }
+  test.each([
+    ['class', 'linearizable register'],
+    ['client-server', 'no acknowledged write is lost'],
+    ['protocol', 'at most one leader'],
+    ['design', 'recovery'],
+  ])('%s suggests the command of its tutorial, which violates "%s" @slow', (template, check) => {
+    const folder = folderWith(['orrery']);
+    const { out } = node(folder, ORRERY, 'init', '--template', template);
+    const page = readFileSync(join(folder, /\S+\.md$/m.exec(out)[0]), 'utf8');
+    expect(page).toContain(`npx orrery init --template ${template}`);
+    expect(page).toContain(`$ ${suggestedIn(out)}\n`);
+    expect(node(folder, ORRERY, ...suggestedIn(out).split(' ').slice(2))).toMatchObject({
+      code: 1,
+      out: expect.stringContaining(`“${check}”`),
+    });
+  });
+
+  // The manual's suite runs this command on the example.
+  test('compose copies the example into a package of its own, and suggests the command of its tutorial @slow', () => {
+    const folder = folderWith(['orrery'], { 'package.json': '{}' });
+    const { out } = node(folder, ORRERY, 'init', 'polls', '--template', 'compose');
+    const read = (name) => readFileSync(join(folder, 'polls', name), 'utf8');
+    for (const name of readdirSync('examples/polls').filter((one) => /^(?!package|node_modules|orrery-)/.test(one)))
+      expect(read(name)).toBe(readFileSync(join('examples/polls', name), 'utf8'));
+    expect(JSON.parse(read('package.json')).type).toBe('module');
+    expect(nextIn(out)[0]).toMatch(/^cd polls && .* && npm install express pg$/);
+    expect(readFileSync(TUTORIALS.compose.page, 'utf8')).toContain(`$ ${suggestedIn(out)}\n`);
+  });
 
   test.each([
     ['node --test', {}, ['--test']],
-    ['Jest in JavaScript', jestProject({ jest: '30' }), [JEST]],
-    ['Jest in TypeScript', jestProject({ jest: '30', typescript: '5' }), [JEST]],
-  ])('the suggested search and the test under %s fail, and pass after the suggested fix @slow', (_, files, runner) => {
-    const folder = folderWith(['orrery', 'jest', '@jest', '@types'], files);
-    const suggested = nextIn(node(folder, ORRERY, 'init', '--class').out).at(-2);
-    expect(suggested).toMatch(/^npx orrery search \S+ --bail$/);
-    const outcomes = () =>
-      [[ORRERY, ...suggested.split(' ').slice(2)], runner].map((words) => {
-        const { code, out, err } = node(folder, ...words);
-        return { code, isViolated: (out + err).includes(`“${CHECK}” is violated`) };
-      });
-    expect(outcomes()).toEqual(Array(2).fill({ code: 1, isViolated: true }));
-    applyFix(folder);
-    expect(outcomes()).toEqual(Array(2).fill({ code: 0, isViolated: false }));
-    expect(statusesIn(folder, '--strict')).toEqual({ code: 0, statuses: { 'first-exercise': 'held' } });
+    ['Jest in JavaScript', { jest: '30' }, [JEST]],
+    ['Jest in TypeScript', { jest: '30', typescript: '5' }, [JEST, '--config', 'inner/jest.config.json']],
+  ])('a test in a subfolder finds the failure under %s, from the root of the package @slow', (_, packages, runner) => {
+    const folder = folderWith(['orrery', 'jest', '@jest'], project(packages));
+    node(folder, ORRERY, 'init', 'inner', '--template', 'protocol');
+    const { code, out, err } = node(folder, ...runner, ...(runner[0] === JEST ? [] : ['inner/election.test.mjs']));
+    expect([code, out + err]).toEqual([1, expect.stringContaining('“at most one leader” is violated')]);
   });
 
-  test('it joins a project that has another starter @slow', () => {
-    const folder = folderWith(['orrery']);
-    node(folder, ORRERY, 'init', '--async');
-    const { out } = node(folder, ORRERY, 'init', '--class');
-    expect(out.match(/^created .*/gm)).toHaveLength(3);
-    expect(node(folder, ORRERY, ...nextIn(out).at(-2).split(' ').slice(2)).code).toBe(1);
+  test('it adds the workflow to files that were written by hand @slow', () => {
+    const folder = folderWith(['orrery'], { 'shop.orrery.yaml': 'mine' });
+    expect(node(folder, ORRERY, 'init', '--template', 'design').out).toContain('created  .github');
+    expect(readFileSync(join(folder, 'shop.orrery.yaml'), 'utf8')).toBe('mine');
   });
 
-  test.each([['--async'], ['--from', 'compose.yaml']])('%s is rejected, and nothing is written', (...flags) => {
-    const folder = folderWith([]);
-    const { code, err } = node(folder, ORRERY, 'init', '--class', ...flags);
-    expect([code, err]).toEqual([2, expect.stringContaining('--class')]);
-    expect(readdirSync(folder)).toEqual(['node_modules']);
+  test.each([
+    ['class', 'cache.ts', []],
+    ['protocol', '--async', ['--async']],
+    ['protocol', '--typescript', ['--ts']],
+    ['design', '--test', ['--test', 'jest']],
+    ['compose', '--template', ['--from', 'compose.yaml']],
+  ])('%s is rejected because of %s, and nothing is written @slow', (template, reason, flags) => {
+    const folder = folderWith([], { 'cache.ts': 'mine' });
+    const { code, err } = node(folder, ORRERY, 'init', '--template', template, ...flags);
+    expect([code, err]).toEqual([2, expect.stringContaining(reason)]);
+    expect(readdirSync(folder)).toEqual(['cache.ts', 'node_modules']);
   });
+});
+
+describe('the question', () => {
+  const replying = (text) => askTemplate(new PassThrough().end(text), new PassThrough());
+
+  test.each([
+    ['2\n', 'client-server'],
+    [' design \n', 'design'],
+    ['6\nyes\n1\n', 'class'],
+    ['\n', undefined],
+  ])('the reply %j selects %s', async (text, template) => {
+    expect(await replying(text)).toBe(template);
+  });
+
+  test('the end of the input cancels it', () => expect(replying('')).rejects.toMatchObject({ code: 130 }));
 });
 
 test.each([

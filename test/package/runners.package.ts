@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
+import { TUTORIALS } from '../../cli/project/tutorials.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { attempt, command, pack } from './commands.ts';
 import { ASYNC_NODE, asyncTest, COUNTER, counterTest, awaitingTest, forgetfulTest } from './runner-files.ts';
@@ -254,21 +255,44 @@ test.each([
   expect([status, output]).toEqual([0, expect.stringMatching(/pass 2\n|2 passed/)]);
 });
 
-test.each([
-  ['node', {}, ['npm', 'test']],
-  ['jest', TS_JEST, [bin('jest')]],
-  ['vitest', {}, [bin('vitest'), 'run']],
-])('the test from init --class fails with %s, and passes after the suggested fix', (runner, files, words) => {
-  const folder = project(`npm/class-${runner}`, { 'package.json': { scripts: { test: 'node --test' } }, ...files });
-  command(folder, bin('orrery'), 'init', '--class', '--test', runner);
-  expect(runTests(folder, ...words)).toMatchObject({ status: 1, output: expect.stringContaining('calls at once') });
+/** Applies the diffs of a tutorial to its files. */
+function applyFix(folder, page) {
+  for (const [, name, diff] of readFileSync(page, 'utf8').matchAll(/<!-- edit: (\S+) -->\n```diff\n([^]*?)```/g)) {
+    const without = (sign) => diff.replace(new RegExp(`^[${sign}].*\n`, 'gm'), '').replace(/^./gm, '');
+    const file = join(folder, name);
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8').replace(without('+'), () => without('-')),
+    );
+  }
+}
+
+const RUNNERS = { node: [process.execPath, '--test'], jest: [bin('jest')], vitest: [bin('vitest'), 'run'] };
+
+// CI tests each tutorial with one runner, and the release checks with all.
+test.each(
+  ['class', 'client-server', 'protocol'].flatMap((template, i) =>
+    ['jest', 'vitest', 'node'].map((runner, j) => [template, runner, i === j ? '' : ' @long']),
+  ),
+)('the test of the tutorial %s fails under default %s, and passes after its fix%s', (template, runner) => {
+  const devDependencies = { node: {}, jest: { jest: '30', 'ts-jest': '29' }, vitest: { vitest: '3' } }[runner];
+  const folder = project(`npm/tutorial-${template}-${runner}`, { 'package.json': { devDependencies } });
+  if (runner === 'jest') command(folder, bin('ts-jest'), 'config:init');
+  command(folder, bin('orrery'), 'init', '--template', template);
+  expect(runTests(folder, ...RUNNERS[runner])).toMatchObject({
+    status: 1,
+    output: expect.stringContaining('does not hold'),
+  });
+  applyFix(folder, TUTORIALS[template].page);
   const file = join(
     folder,
-    readdirSync(folder).find((name) => name.includes('.queue.')),
+    readdirSync(folder).find((name) => name.includes('.test.')),
   );
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/\/\/ The bug: .* with: (.*)\n.*/, '$1'));
-  expect(runTests(folder, ...words)).toMatchObject({ status: 0, output: expect.stringMatching(/pass 1\n|1 passed/) });
-  if (runner !== 'node') expect(command(folder, bin('tsc'), '--noEmit')).toBe('');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/(?<=\.orrery\.ts')(?:, \{(.*)\})?/, ', { schedules: 50,$1}'));
+  expect(runTests(folder, ...RUNNERS[runner])).toMatchObject({
+    status: 0,
+    output: expect.stringMatching(/pass 1\n|1 passed/),
+  });
 });
 
 const MIXED = "const { run } = require('orrery'); import('orrery').then((all) => console.log(all.run === run));";

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { PAGES } from '../support/manual-pages.ts';
 
-const MAX_README_WORDS = 1080;
+const MAX_README_WORDS = 1000;
 const MAX_MANUAL_WORDS = 35_000;
 /** A page should have about 2,000 words at most. This allows a tenth more. */
 const MAX_PAGE_WORDS = 2200;

@@ -3,7 +3,7 @@
 /** Returns its argument for TypeScript output, and '' for JavaScript output. */
 type Types = (text: string) => string;
 
-export const typesOf =
+const typesOf =
   (typed: boolean): Types =>
   (text) =>
     typed ? text : '';

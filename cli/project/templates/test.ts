@@ -1,10 +1,10 @@
-/** Templates of the starter scenario's test, for each test runner. */
+/** Templates of the test of a starter scenario or a tutorial, for each test runner. */
 import type { RUNNERS } from '../../args/init-options.ts';
 
 export type Runner = (typeof RUNNERS)[number];
 
-/** The subject of a starter in code: an actor, a class on an async node, or an exercise of a class. */
-export type Starter = 'actor' | 'async' | 'class';
+/** The subject of a starter in code: an actor, or a class on an async node. */
+export type Starter = 'actor' | 'async';
 
 export interface JestSetup {
   readonly typed: boolean;
@@ -79,29 +79,23 @@ test('the unsafe shop loses orders in a crash', () => {
 });
 `;
 
-const EXERCISE_TITLE = 'the queue keeps its limit, under any calls';
-
-const exerciseTest = (runner: Runner, module: string): string => `import { assertHolds } from 'orrery/test';
-import queue from './${module}';
-
-test('${EXERCISE_TITLE}', ${runner === 'vitest' ? '{ timeout: 0 }, ' : ''}() => assertHolds(queue));
-`;
-
-/** Like `searchTest`, it leaves the loading to the search. */
-const exerciseFileTest = (design: string): string => `const { assertHolds } = require('orrery/test');
-
-test('${EXERCISE_TITLE}', () => assertHolds(require.resolve('./${design}')));
-`;
-
-/** Returns the name under which the starter's files import `file`, so that the test runner finds it. */
-export const moduleName = (file: string, jest: JestSetup | undefined): string =>
-  jest === undefined ? file : file.replace(/\.ts$/, jest.importExtension);
-
-/** Returns the test. `design` is the design's file in the same folder. */
+/** Returns the test of a starter. `design` is the design's file in the same folder. */
 export function testText(runner: Runner, design: string, jest: JestSetup | undefined, starter: Starter): string {
-  if (jest?.typed === false) return starter === 'class' ? exerciseFileTest(design) : searchTest(design);
-  const module = moduleName(design, jest);
+  if (jest?.typed === false) return searchTest(design);
+  const module = jest === undefined ? design : design.replace(/\.ts$/, jest.importExtension);
   const imports = jest?.hasGlobals ? '' : header(runner, starter === 'async');
-  if (starter === 'class') return imports + exerciseTest(runner, module);
   return imports + (starter === 'async' ? asyncTest(runner, module) : propertyTest(runner, design, module));
+}
+
+/**
+ * Adapts a tutorial's test, which is written for `node --test`, to a runner. The tests of a package start in its root, so a
+ * test in a subfolder has to locate its scenario.
+ */
+export function tutorialTest(text: string, runner: Runner, jest: JestSetup | undefined, isInRoot: boolean): string {
+  const located = runner === 'jest' ? "require.resolve('./$1')" : "new URL('$1', import.meta.url)";
+  const test = isInRoot ? text : text.replace(/(?<=assertHolds\()'(.*?)'/, located);
+  const body = test.replace(header('node', false), '');
+  if (jest?.typed === false) return body.replace(/import (.*) from (.*);/, 'const $1 = require($2);');
+  const imports = jest?.hasGlobals ? '' : header(runner, false);
+  return imports + (runner === 'vitest' ? body.replace('() =>', '{ timeout: 0 }, () =>') : body);
 }
