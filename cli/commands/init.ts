@@ -56,7 +56,7 @@ export function initProject(given: InitArguments, terminal: Terminal): ExitCode 
   if (typeof found === 'string') terminal.out(`The Compose file cannot run, so this is a design project. ${found}\n`);
   const compose = typeof found === 'string' ? undefined : found;
   const sources = compose === undefined ? starterFiles(plan) : [compose.settings];
-  writeFiles([...sources, ...projectFiles(plan, ci, compose)], terminal);
+  writeFiles([...sources, packageFile(plan), ...projectFiles(plan, ci, compose)], terminal);
   reportWorkflowPlace(plan, ci, terminal);
   const lines = compose?.lines ?? [...nextLines(starterCommands(plan)), '', templateCommands(plan.package.tool.exec)];
   terminal.out(lines.join('\n'));
@@ -72,8 +72,9 @@ function initTutorial(template: Template, given: InitArguments, terminal: Termin
     throw new ConfigError('--test', given.test, `no value with --template ${template}, which writes no test`);
   const { sources, test } = tutorialFiles(template);
   const existing = sources.map(([name]) => name).filter((name) => isThere(join(folder, name)));
-  // A reader who has followed the tutorial by hand has all its files. Any other file would be mistaken for one of them.
-  if (existing.length > 0 && existing.length < sources.length) {
+  // A reader who has followed the tutorial by hand has its scenario, or all its files. Otherwise they are another project's.
+  const isFollowed = existing.length === sources.length || existing.some((name) => name.includes('.orrery.'));
+  if (existing.length > 0 && !isFollowed) {
     const advice = `Give a new folder, as in: orrery init tutorial --template ${template}`;
     throw new Exit(ExitCode.usage, `the tutorial's files would mix with your ${existing.join(', ')}. ${advice}`);
   }
@@ -82,8 +83,8 @@ function initTutorial(template: Template, given: InitArguments, terminal: Termin
     const isInRoot = dirname(plan.package.file) === folder;
     files.push([join(folder, code.test), tutorialTest(test[1], code.runner, code.jest, isInRoot)]);
   }
-  writeFiles(files, terminal);
-  // The Compose file is read from the disk, so it must be written first.
+  writeFiles([...files, packageFile(plan)], terminal);
+  // The Compose project is read from the disk, so it must be written first.
   const found = template === 'compose' ? composeStarter(join(folder, 'compose.yaml'), plan) : undefined;
   if (typeof found === 'string') throw new Exit(ExitCode.usage, `the Compose file cannot run. ${found}`);
   writeFiles([...(found === undefined ? [] : [found.settings]), ...projectFiles(plan, given.ci, found)], terminal);
@@ -126,13 +127,15 @@ function reportWorkflowPlace({ recipe: { root, place } }: Plan, ci: InitArgument
 /** A dangling symbolic link also counts as an existing file. */
 const isThere = (path: string): boolean => existsSync(path) || lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 
-/** Returns the settings of the package, git, Jest and the editor, and the CI workflow. */
+const packageFile = ({ folder, package: { file, script, dependencies } }: Plan): File => [
+  file,
+  packageText({ folder, test: script, dependencies }),
+];
+
+/** Returns the settings of git, Jest and the editor, and the CI workflow. */
 function projectFiles(plan: Plan, ci: InitArguments['ci'], compose?: ComposeStarter): readonly File[] {
-  const { folder, code, package: packaged, recipe } = plan;
-  const files: File[] = [
-    [packaged.file, packageText({ folder, test: packaged.script, dependencies: packaged.dependencies })],
-    [join(folder, '.gitignore'), IGNORED],
-  ];
+  const { folder, code, recipe } = plan;
+  const files: File[] = [[join(folder, '.gitignore'), IGNORED]];
   if (code?.jest?.preset !== undefined)
     files.push([join(folder, 'jest.config.json'), jestConfigText(code.jest.preset)]);
   if (compose === undefined) files.push([join(recipe.place, '.vscode/settings.json'), EDITOR]);
