@@ -59,7 +59,9 @@ export class NodeProcess {
     const { node } = this.loop;
     const error = withRemedy(exitError(call), ON_EXIT);
     if (asyncTraitsOf(node)?.mayExit !== true) this.loop.fail(error);
-    else if (!this.isExiting) {
+    // As in Node, an exit inside a listener for `exit` ends the process at once.
+    else if (this.isExiting) this.hasExited = true;
+    else {
       this.isExiting = true;
       this.emit('exit', code ?? 0);
       this.hasExited = true;
