@@ -73,12 +73,43 @@ const asyncLoop = (world) =>
     }
   });
 
+/** Each request has its own timer, and nothing handles the failure of one that shrinking has removed. */
+const withoutCatch = (wrap) => (world) =>
+  asyncNodes(world, 'client', ['c'], (node) => {
+    const add = (n) => node.operation({ f: 'add', key: '', input: n }, () => node.call('store', 'add', { n }));
+    wrap(node, add);
+  });
+
+const timers = (start) => {
+  for (let n = 0; n < 40; n++) setTimeout(start, 20 * (n + 1), n);
+};
+
+const inTimers = withoutCatch((_node, add) => timers(add));
+
+const inHandler = withoutCatch((node, add) => {
+  node.listen({ add });
+  timers((n) => node.send('c', 'add', n));
+});
+
+const inRethrow = withoutCatch((_node, add) =>
+  timers((n) =>
+    add(n).catch((error) =>
+      process.nextTick(() => {
+        throw error;
+      }),
+    ),
+  ),
+);
+
 describe('a workload shrinks to the operations that its failure needs', () => {
   test.each([
     ['an open loop', libraryClient(openLoop({ rate: 50 }))],
     ['a closed loop', libraryClient(closedLoop({ users: 3, think: '50ms' }))],
     ['an actor’s own loop', ownLoop],
     ['an async node', asyncLoop],
+    ['an async node without a catch', inTimers],
+    ['a handler without a catch', inHandler],
+    ['an async node that throws the failure again', inRethrow],
   ])('of %s', (_kind, addClient) =>
     inOwnTurn(() => {
       const scenario = needingTwo(addClient);

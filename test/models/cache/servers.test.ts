@@ -11,7 +11,7 @@ import {
   shardedCaches,
   UNKNOWN_VALUE,
 } from '../../../models/index.ts';
-import { constant, ms, reject } from '../../../sim/index.ts';
+import { clockOffset, constant, ms, reject } from '../../../sim/index.ts';
 import { hosting } from '../policy-host.ts';
 import { rejectedField, repeat, Rig } from '../rig.ts';
 import { storeOn } from './stores.ts';
@@ -246,6 +246,13 @@ describe('cache routing', () => {
     const { rig, failing, call } = routing();
     failing.a = failure;
     expect([500, 1_499, 1_500].map((at) => (rig.until(at), call()))).toEqual(expected);
+  });
+
+  test.each(['1h', '-1h'])('an ejection lasts a second if the wall clock is off by %s', (by) => {
+    const { rig, caller, failing, call } = routing();
+    rig.inject(clockOffset, { node: caller, by });
+    failing.a = 'reset';
+    expect([500, 1_499, 1_500].map((at) => (rig.until(at), call()))).toEqual(['ab', 'b', 'ab']);
   });
 
   test('ejected servers are tried if no other is left', () => {

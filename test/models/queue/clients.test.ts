@@ -32,6 +32,13 @@ describe('a producer', () => {
     expect([broker.calls[0].payload.group, rig.operations[0].key]).toEqual(['g', 'g']);
   });
 
+  test('spreads its messages over all groups', () => {
+    const { rig, broker } = producing({ groups: ['g', 'h'] });
+    rig.wait(20_000);
+    const groups = broker.calls.map(({ payload }) => payload.group);
+    expect([new Set(groups), rig.operations.map(({ key }) => key)]).toEqual([new Set(['g', 'h']), groups]);
+  });
+
   const unknown = reject('lost', 'lost', undefined, false);
 
   test.each([

@@ -1,0 +1,159 @@
+/** The candidates that the shrinker tries, and the searches among them. */
+import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { parseFault } from '../../sim/faults/core/fault.ts';
+import { smallestAccepted } from '../../sim/search/shrinking/bisect.ts';
+import { ddmin } from '../../sim/search/shrinking/ddmin.ts';
+import { removeChunks } from '../../sim/search/shrinking/messages.ts';
+import { weakerDistribution, weakerNumber } from '../../sim/search/shrinking/weaken-number.ts';
+import { fewerTargets, otherKinds, weakerThan } from '../../sim/search/shrinking/weaken.ts';
+
+const upTo = (length) => Array.from({ length }, (_, i) => i);
+
+describe('removeChunks', () => {
+  function reduce(items, fails) {
+    let kept = items;
+    let tries = 0;
+    removeChunks(
+      () => kept.length,
+      (start, end) => {
+        const rest = kept.toSpliced(start, end - start);
+        tries++;
+        if (fails(rest)) kept = rest;
+      },
+    );
+    return { kept, tries };
+  }
+
+  test('keeps exactly the necessary items', () =>
+    fc.assert(
+      fc.property(fc.subarray(upTo(20)), (needed) => {
+        expect(reduce(upTo(20), (rest) => needed.every((item) => rest.includes(item))).kept).toEqual(needed);
+      }),
+    ));
+
+  test('removes an item that only an earlier, unnecessary one needs', () => {
+    const fails = (rest) => rest.includes(1) && (!rest.includes(0) || rest.includes(2));
+    expect(reduce(upTo(3), fails).kept).toEqual([1]);
+  });
+
+  test('finds one item among many in a logarithmic number of tries', () => {
+    const { kept, tries } = reduce(upTo(1_024), (rest) => rest.includes(700));
+    expect([kept, tries <= 22]).toEqual([[700], true]);
+  });
+});
+
+test.each([
+  [[], 1],
+  [[700], 21],
+  [[3, 900], 130],
+])('ddmin finds %j among 1,024 items in at most %i runs', (needed, most) => {
+  let runs = 0;
+  const kept = ddmin(upTo(1_024), (rest) => (runs++, needed.every((item) => rest.includes(item))));
+  expect(kept).toEqual(needed);
+  expect(runs).toBeLessThanOrEqual(most);
+});
+
+test.each([
+  [5, 5, { tries: 9 }, []],
+  [0, 64, { tries: 3 }, [0, 32, 48]],
+  [0, 64, { tries: 9, grain: 10 }, [0, 30, 40, 50]],
+  [36, 38, { tries: 9 }, [36, 37]],
+  [38, 44, { tries: 9, grain: 5 }, [38, 40]],
+])('a bisection from %i to %i with %j tries only %j', (low, high, halving, expected) => {
+  const tried = [];
+  smallestAccepted(low, high, (n) => (tried.push(n), n >= 45), halving);
+  expect(tried).toEqual(expected);
+});
+
+test.each([
+  [0.8, 'share', 0.4],
+  [0.04, 'share', 0.02],
+  [0.03, 'share', undefined],
+  [5, 'factor', 3],
+  [0.2, 'factor', 0.6],
+  [1.1, 'factor', undefined],
+  [-12_345, 'shift', -6_200],
+  [1_999, 'duration', undefined],
+  [25, 'ppm', 13],
+  [1_234, 'rate', 2_500],
+  [9e8, 'rate', 1e9],
+  [1e9, 'rate', undefined],
+])('half as far from harmless, the value %d of a %s is %s', (value, measure, expected) => {
+  expect(weakerNumber(value, measure, 0.5)).toBe(expected);
+});
+
+test.each([
+  ['constant', (n) => ({ kind: 'constant', value: n })],
+  ['uniform', (n) => ({ kind: 'uniform', min: n / 2, max: n })],
+])('a %s distribution is scaled until its longest time is below a millisecond', (_, of) => {
+  expect([2_000, 1_996].map((n) => weakerDistribution(of(n), 0.5))).toEqual([of(1_000), undefined]);
+});
+
+const NODES = ['a', 'b', 'c'];
+const WINDOW = { at: '1s', for: '2s' };
+const ENDS = { from: ['a'], to: ['b'] };
+const DELAY = { kind: 'link-delay', extra: { kind: 'constant', value: 100_000 } };
+const faultOf = (fields) => parseFault({ id: 'f', ...WINDOW, ...fields }, 'f');
+const on = (kind, fields) => ({ kind, node: 'a', ...fields });
+const oneWays = (from, to) => [
+  { kind: 'partition-one-way', from, to },
+  { kind: 'partition-one-way', from: to, to: from },
+];
+
+test.each([
+  [on('crash'), [on('pause')]],
+  [on('stall'), [on('pause')]],
+  [on('wipe'), [on('crash')]],
+  [on('kill'), [on('terminate')]],
+  [on('pause'), []],
+  [on('isolate'), oneWays(['a'], ['b', 'c'])],
+  [{ kind: 'zone-outage', zone: 'z', mode: 'crash' }, [{ kind: 'zone-outage', mode: 'isolate' }]],
+  [{ kind: 'zone-outage', zone: 'z', mode: 'isolate' }, []],
+  [{ kind: 'correlated', nodes: ['a'], mode: 'crash' }, [on('crash')]],
+  [{ kind: 'correlated', nodes: ['a', 'b'], mode: 'crash' }, [{ kind: 'correlated', mode: 'pause' }]],
+  [{ kind: 'correlated', nodes: ['a', 'b'], mode: 'pause' }, []],
+  [{ kind: 'partition', groups: [['b'], ['*']] }, oneWays(['b'], ['a', 'c'])],
+  [{ kind: 'partition', groups: [NODES, ['*']] }, []],
+  [{ kind: 'partition', groups: [['a'], ['b'], ['c']] }, []],
+  [{ kind: 'partition-partial', pairs: [['a', 'c']] }, oneWays(['a'], ['c'])],
+  [{ kind: 'partition-partial', pairs: ['b', 'c'].map((id) => ['a', id]) }, []],
+  [{ kind: 'clog', ...ENDS }, [{ ...DELAY, ...ENDS }]],
+  [{ kind: 'clog', nodes: ['a'] }, []],
+  [{ kind: 'split-writes', ...ENDS }, []],
+  [{ kind: 'split-writes', ...ENDS, reset: true }, [{ kind: 'split-writes', ...ENDS }]],
+  [on('clock-freeze', { clock: 'both' }), [{ clock: 'wall' }, { clock: 'monotonic' }]],
+  [on('clock-freeze', { clock: 'wall' }), []],
+])('%j has the milder kinds %j, in the same window', (fields, expected) => {
+  const window = { id: 'f', at: 1e6, for: 2e6 };
+  expect(otherKinds(faultOf(fields), NODES)).toMatchObject(expected.map((one) => ({ ...one, ...window })));
+});
+
+test('a crash without an end does not become a pause, and a permanent fault stays permanent', () => {
+  const milder = (fields) => otherKinds(parseFault({ id: 'f', at: '1s', ...fields }, 'f'), NODES);
+  expect(milder(on('crash'))).toEqual([]);
+  expect(milder(on('stall', { stays: true }))).toStrictEqual([{ id: 'f', at: 1e6, stays: true, ...on('pause') }]);
+});
+
+const targetText = ({ nodes, groups, pairs, from, to }) =>
+  (groups ?? pairs ?? (nodes ? [nodes] : [from, to])).map((names) => [names].flat().join('')).join('|');
+
+test.each([
+  [{ kind: 'clog', nodes: ['a'] }, ''],
+  [{ kind: 'clog', nodes: NODES }, 'bc ac ab'],
+  [{ kind: 'correlated', mode: 'crash', nodes: [...NODES, 'd'] }, 'ab cd bcd acd abd abc'],
+  [{ kind: 'loss', probability: 0.5, from: ['a', 'b'], to: '*' }, 'ab|bc ab|ac ab|ab b|* a|*'],
+  [{ kind: 'traffic-spike', factor: 2, nodes: '*' }, 'bc ac ab'],
+  [{ kind: 'traffic-spike', factor: 2, nodes: ['a', 'b'] }, 'b a'],
+  [{ kind: 'partition', groups: [['a', 'b'], ['c']] }, 'b|c a|c'],
+  [{ kind: 'partition', groups: [['a'], ['b'], ['c']] }, 'b|c a|c a|b'],
+  [{ kind: 'partition-partial', pairs: ['b', 'c'].map((id) => ['a', id]) }, 'ac ab'],
+])('%j is tried on the targets “%s”', (fields, expected) => {
+  expect(fewerTargets(faultOf(fields), NODES).map(targetText).join(' ')).toBe(expected);
+});
+
+test('each parameter of a fault is lowered by a large step and then by a small one', () => {
+  const lowered = (fields) => weakerThan(faultOf({ ...ENDS, ...fields }), NODES);
+  expect(lowered({ kind: 'duplicate', probability: 0.8 }).map(({ probability }) => probability)).toEqual([0.1, 0.4]);
+  expect(lowered(DELAY).map(({ extra }) => extra.value)).toEqual([12_500, 50_000]);
+});
