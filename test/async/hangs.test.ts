@@ -2,7 +2,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { assertHolds } from '../../entries/assert-holds.ts';
 import { asyncNodes, ConfigError, crash, defineScenario, inOwnTurn, ms, partition } from '../../sim/index.ts';
-import { run, s, violates } from '../../sim/index.ts';
+import { pause, run, s, violates } from '../../sim/index.ts';
 import { warnOnPass } from '../../testing/pass-warnings.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { now, play, scenarioOf, sleep } from './play.ts';
@@ -49,6 +49,16 @@ describe('an operation that never ends', () => {
     const { witness, message } = verdictIn(result);
     expect(witness).toMatchObject({ subject: 'take', nodes: ['a'], operations: [1] });
     for (const part of [/take x/, /0\.2500 s/, /hangs\.test\.ts:\d+/]) expect(message).toMatch(part);
+  });
+
+  test.each([
+    [[], 1, /extended to [\d.]+ s$/],
+    [[crash({ node: 'b', at: s(1), for: s(1) })], 1, /, although all faults have healed$/],
+    [[], 3, /The same is true of 2 later take operations$/],
+  ])('is described with the faults and the other operations: %#', async (faults, count, end) => {
+    const main = (node) =>
+      node.id === 'a' && Array.from({ length: count }, () => node.operation({ f: 'take' }, forever));
+    expect(verdictIn(await play(main, { ids: ['a', 'b'], faults, checks: () => [] })).witness.sentence).toMatch(end);
   });
 
   test('leaves the run as it is', async () => {
@@ -106,6 +116,28 @@ describe('there is no alarm', () => {
     ['is in a backoff', busy(client(() => sleep(1).then(() => sleep(4_000)), { at: 3_000 }))],
   ])('and no further run for a warning about an operation that %s', async (_, main) => {
     expect(await decide(main, { options: { defaultChecks: undefined } })).toEqual({ status: undefined, runs: 1 });
+  });
+
+  test.each([
+    ['less than a tenth of the run', 0, 4_501, [], 1],
+    ['a tenth of the run', 0, 4_500, [], 2],
+    ['less than twice as long as an earlier one', 500, 4_001, [], 1],
+    ['twice as long as an earlier one', 500, 4_000, [], 2],
+    ['half of the run, although an earlier one was slow', 2_000, 2_500, [], 2],
+    ['mostly during a fault', 0, 3_000, [[3_100, 1_600]], 1],
+    ['long enough before and after a fault together', 0, 3_000, [[3_300, 1_500]], 2],
+    ['less than twice as long as one before a fault', 500, 4_001, [[1_000, 100]], 1],
+    ['less than twice as long as one that a fault has slowed down', 500, 4_001, [[100, 100]], 2],
+  ])('before an operation is overdue: it has waited %s', async (_, usual, at, windows, runs) => {
+    const main = async (node) => {
+      if (node.id !== 'a') return;
+      await node.operation({ f: 'take' }, () => usual > 0 && sleep(usual));
+      await sleep(at - usual);
+      await node.operation({ f: 'take' }, forever);
+    };
+    const faults = windows.map(([start, length]) => pause({ node: 'b', at: ms(start), for: ms(length) }));
+    const status = runs === 1 ? 'held' : 'violated';
+    expect(await decide(main, { ids: ['a', 'b'], faults })).toEqual({ status, runs });
   });
 
   test('for an operation whose timer outlasts the extension', async () => {

@@ -156,3 +156,22 @@ test.each([
   };
   await expect(through(balancer(), caught, setting)).rejects.toMatchObject({ value: what });
 });
+
+test('a response to HEAD has no body', async () => {
+  const client = async () => (await fetch('https://example.com', { method: 'HEAD' })).body;
+  expect(await through(balancer(), client)).toBeNull();
+});
+
+test('a body that breaks off gives 502', async () => {
+  const handler = () => () => new Response(new ReadableStream({ start: (own) => own.error(new Error('broken')) }));
+  expect(await through(balancer(), get, { handler })).toBe(502);
+});
+
+test('a keep-alive probe ends a request only if the balancer has crashed', async () => {
+  const handler = () => () => sleep(100_000).then(() => new Response('late'));
+  const client = async () => [await get(), Math.round(now() / 1_000)];
+  const patient = balancer({ timeout: '150s' });
+  expect(await through(patient, client, { handler })).toEqual(['late', 100]);
+  const faults = [crash({ node: 'front', at: '1s', for: '150s' })];
+  expect(await through(patient, client, { handler, faults })).toEqual(['ECONNRESET', 60]);
+});

@@ -1,0 +1,109 @@
+/** The arguments that the API of a node rejects, and the code that may no longer use it. */
+import { expect, test } from '@jest/globals';
+import { always, crash, reject } from '../../sim/index.ts';
+import { notesOf, now, play, sleep } from './play.ts';
+
+const ids = ['a', 'b'];
+const ignore = () => {};
+const caught = (work) => (async () => work())().catch(ignore);
+const around = (world) => world.node('actor', { actor: { role: 'other', init: () => ({}) } });
+
+test.each([
+  [(node) => node.connect('actor'), /needs an async node/],
+  [(node) => node.send('a', ''), /name of a message/],
+  [(node) => node.operation('read', ignore), /expects an invocation/],
+  [(node) => node.operation({ f: 'read' }), /expects an invocation/],
+  [(node) => node.operation({ f: 'read', longPoll: 1 }, ignore), /longPoll/],
+  [(node) => node.accept('handler'), /node\.accept must be a function/],
+  [(node) => node.show({}), /node\.show must be a function/],
+  [({ storage }) => storage.get(1), /key of storage\.get/],
+  [({ storage }) => storage.put(1, 1), /key of storage\.put/],
+  [({ storage }) => storage.delete(1), /key of storage\.delete/],
+  [({ storage }) => storage.list({ end: 1 }), /end of storage\.list/],
+  [({ storage }) => storage.list({ limit: -1 }), /limit of storage\.list/],
+  [({ storage }) => storage.list({ limit: 0.5 }), /limit of storage\.list/],
+  [({ storage }) => storage.list({ reverse: 'yes' }), /storage\.list\.reverse/],
+  [({ storage }) => storage.batch({}), /storage\.batch/],
+  [({ storage }) => storage.batch([{ type: 'set', key: 'a' }]), /storage\.batch\[0\]\.type/],
+  [({ storage }) => storage.batch([{ type: 'delete', key: 1 }]), /key of storage\.batch\[0\]/],
+  [(node) => node.send('a', 'm', { jobs: new Set([sleep(1)]) }), /the field jobs\[…\] of the message m is a promise/],
+  [(node) => node.send('a', 'm', new Map([['k', [sleep(1)]]])), /the field get\(k\)\[0\] of the message m/],
+  [() => process.kill(1), /a signal to another process/],
+])('the mistake %# fails the run with %s, even if the node catches it', async (act, message) => {
+  const result = await play((node) => caught(() => act(node)), { around }).catch((error) => ({ error: String(error) }));
+  expect(result.error).toMatch(message);
+});
+
+test.each([
+  ['call', (node) => node.call('b', 'x')],
+  ['connect', (node) => node.connect('b')],
+  ['operation', (node, note) => node.operation({ f: 'late' }, () => note('work'))],
+  ['send on a connection', (_node, _note, connection) => connection.send('late')],
+  ['console', () => console.log('late')],
+])('after process.exit, %s has no effect', async (_, act) => {
+  const notes = [];
+  const note = (value) => void notes.push(value);
+  const main = async (node) => {
+    if (node.id === 'b') return [node.listen(note), node.accept((one) => (note('connected'), one.on('message', note)))];
+    const connection = await node.connect('b');
+    await sleep(10);
+    try {
+      process.exit();
+    } finally {
+      void act(node, note, connection);
+    }
+  };
+  const { operations, output } = await play(main, { ids, options: { onExit: 'stop' } });
+  expect([notes, operations, output?.lines ?? []]).toEqual([['connected'], [], []]);
+});
+
+test.each([
+  ['returns', () => 'done'],
+  ['fails', () => Promise.reject(reject('full'))],
+])('an operation that %s after process.exit has an unknown outcome', async (_, end) => {
+  const main = (node) => node.operation({ f: 'save' }, () => (caught(() => process.exit()), end()));
+  expect((await play(main, { options: { onExit: 'stop' } })).operations[0].outcome).toBe('info');
+});
+
+test('a callback of an earlier boot that uses its API is an error that says so', async () => {
+  let first;
+  const main = (node) => (now() > 0 ? first.send('a', 'x') : void (first = node));
+  const faults = [crash({ node: 'a', at: '1s', for: '100ms' })];
+  expect((await play(main, { faults }).catch((error) => ({ error: String(error) }))).error).toMatch(
+    /earlier incarnation/,
+  );
+});
+
+test('a handler that rejects a one-way message is no error, and null is the default timeout', async () => {
+  const main = (node, note) => {
+    node.listen({ refuse: () => Promise.reject(reject('no')), wait: () => sleep(900) });
+    node.send('a', 'refuse');
+    return node.call('a', 'wait', 0, null).catch(() => note(now()));
+  };
+  expect(await notesOf(main)).toEqual([500]);
+});
+
+test('a connection closes once, drops its unread messages, and shows its state', async () => {
+  const main = async (node, note) => {
+    if (node.id === 'b') return node.accept((connection) => connection.send('unread'));
+    const connection = await node.connect('b');
+    await sleep(50);
+    note(JSON.stringify(connection));
+    connection.on('close', () => note(JSON.stringify(connection)));
+    for (const _ of [1, 2]) connection.close();
+    connection.on('message', note);
+  };
+  expect(await notesOf(main, { ids })).toEqual(['"[connection to b]"', '"[closed connection to b]"']);
+});
+
+test('a check has the host’s process, and its output is attributed to the checks', async () => {
+  const { pid } = process;
+  const seen = new Set();
+  const check = () => {
+    process.once('orrery-test', (value) => seen.add(value)).emit('orrery-test', process.pid);
+    if (seen.size === 1) console.log('from a check');
+    return seen.add('checked').size > 0;
+  };
+  const { output } = await play(() => sleep(1), { checks: () => [always('host', check)] });
+  expect([[...seen], output.lines]).toMatchObject([[pid, 'checked'], [{ node: '(checks)', text: 'from a check' }]]);
+});

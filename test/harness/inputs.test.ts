@@ -1,0 +1,158 @@
+/** The files and the values that a command or `assertHolds` reads. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { TextDecoding } from '../../harness/host/decode.ts';
+import { messageOf } from '../../harness/host/error-location.ts';
+import { checkWritable, parseJson, readText, writeAtomically } from '../../harness/host/files.ts';
+import { checkOptionLimit } from '../../harness/host/option-limits.ts';
+import { minimiseRunsFrom, parseWindow, requireInteger, seedFrom, timeFrom } from '../../harness/host/parse-values.ts';
+import { acceptsCallback } from '../../harness/load/accepted-callbacks.ts';
+import { findKnownFile } from '../../harness/load/known-path.ts';
+import { isComposeFile, isDesign } from '../../harness/load/loaded-scenario.ts';
+import { readRepro, reproPath } from '../../harness/load/read-repro.ts';
+import { changedUses, conflictingUses } from '../../harness/load/uses.ts';
+import { projectSources } from '../../harness/pages/project-sources.ts';
+import { ConfigError, reproOf, run } from '../../sim/index.ts';
+import { temporaryFolders } from '../support/folders.ts';
+import { toyScenario } from '../support/toy-scenario.ts';
+
+const newFolder = temporaryFolders('harness');
+const fileOf = (name, text) => join(newFolder({ [name]: text }), name);
+const nested = (depth) => `${'['.repeat(depth)}null${']'.repeat(depth)}`;
+
+test.each([
+  ['a missing file', (folder) => readText(join(folder, 'none'), 'input'), /no such file/],
+  ['a folder as a file', (folder) => readText(folder, 'input'), /it is a folder/],
+  ['a file as a folder', (folder) => readText(join(folder, 'file/x'), 'input'), /a part of the path is a file/],
+  ['an output below a file', (folder) => writeAtomically(join(folder, 'file/x'), ''), /a part of the path is a file/],
+  ['a file as the output folder', (folder) => checkWritable(join(folder, 'file'), '--out'), /--out.*is a file/],
+  ['a folder as an output file', (folder) => writeAtomically(join(folder, 'inner'), 'x'), /it is a folder/],
+  ['a name that is too long', (folder) => readText(join(folder, 'x'.repeat(300)), 'input'), /ENAMETOOLONG|no such/],
+  ['the last repro of an empty folder', (folder) => reproPath('last', folder), /last\.repro\.json/],
+])('%s is an error that leaves no file behind', (_, act, message) => {
+  const folder = newFolder({ file: '', 'inner/file': '' });
+  expect(() => act(folder)).toThrow(message);
+  expect(readdirSync(folder).sort()).toEqual(['file', 'inner']);
+});
+
+test('writing creates the missing folders, and replaces a file with a string or with parts', () => {
+  const folder = join(newFolder(), 'a/b');
+  checkWritable(folder, '--out');
+  const written = ['old', ['n', Buffer.from('ew')], ''].map((text) => {
+    writeAtomically(join(folder, 'file'), text);
+    return readFileSync(join(folder, 'file'), 'utf8');
+  });
+  expect([written, readdirSync(folder)]).toEqual([['old', 'new', ''], ['file']]);
+});
+
+test('a character may span two chunks, and an invalid byte is reported with its line in the whole text', () => {
+  const decoding = new TextDecoding('history.txt', 'history');
+  const bytes = Buffer.concat([Buffer.from('1\n2\né\n4\n'), Buffer.from([0xff, 10, 10])]);
+  expect(decoding.text(bytes.subarray(0, 5), false)).toBe('1\n2\n');
+  expect(() => decoding.text(bytes.subarray(5), true)).toThrow(/line 5 /);
+});
+
+test.each([
+  ['an empty seed', () => seedFrom('')],
+  ['an empty window', () => parseWindow({ from: '1s', to: '1s' })],
+  ['a time of zero', () => timeFrom('0s')],
+  ['a time that no timer can wait', () => timeFrom(`${2 ** 31}ms`)],
+  ['a budget of zero, even without shrinking', () => minimiseRunsFrom({ shrink: false, budget: 0 })],
+  ['a fraction', () => requireInteger('--jobs', 1.5)],
+  ['too many futures', () => checkOptionLimit('futures', 10_001)],
+  ['JSON that is nested too deeply', () => parseJson(nested(201), 'file', 'input')],
+])('%s is rejected', (_, parse) => {
+  expect(parse).toThrow(ConfigError);
+});
+
+test.each([
+  [() => parseWindow({ from: '1s' }), { from: 1e6 }],
+  [() => parseWindow({ to: '2s' }), { to: 2e6 }],
+  [() => parseWindow({ from: '1s', to: '2s' }), { from: 1e6, to: 2e6 }],
+  [() => [timeFrom('2m'), timeFrom(undefined)], [120_000, undefined]],
+  [() => [true, false].map((shrink) => minimiseRunsFrom({ shrink, budget: 7 })), [7, 0]],
+  [() => [minimiseRunsFrom({ shrink: true }, 9), requireInteger('--futures', 0, 0)], [9, 0]],
+  [() => checkOptionLimit('futures', 10_000), undefined],
+  [() => JSON.stringify(parseJson(nested(200), 'file', 'input')), nested(200)],
+])('the valid values %# are accepted', (parse, expected) => {
+  expect(parse()).toStrictEqual(expected);
+});
+
+test('an integer that is too large is rejected with the upper limit, and a small one without it', () => {
+  expect(() => requireInteger('--jobs', 2 ** 53)).toThrow(/at most/);
+  expect(() => requireInteger('--jobs', 0)).toThrow(/at least 1(?! and)/);
+});
+
+test.each([
+  ['compose.yaml', '', true],
+  ['docker-compose.prod.YML', '', true],
+  ['compose.json', 'services: { a: { image: x } }', false],
+  ['compose.yaml', 'components: {}', false],
+  ['stack.yaml', 'x-orrery: {}', true],
+  ['stack.yaml', 'services: { a: { image: x } }', true],
+  ['stack.yaml', 'services: {}', false],
+  ['stack.yaml', 'image: x', false],
+])('%s with %j is a Compose file: %s', (name, text, expected) => {
+  expect([isComposeFile(fileOf(name, text)), isComposeFile(join(newFolder(), name))]).toEqual([expected, false]);
+});
+
+test('only a YAML file that is no Compose project is a design', () => {
+  const sources = [{ file: 'a.YAML' }, { file: 'a.yaml', compose: {} }, { file: 'a.ts' }, {}];
+  expect(sources.map(isDesign)).toEqual([true, false, false, false]);
+});
+
+test('a repro is read from its file or from a report, and other files are named for what they are', () => {
+  const text = JSON.stringify(reproOf(run(toyScenario, { params: { gap: '1s' } })));
+  const page = `<html><script type="application/json" id="orrery-repro">${text}</script>`;
+  const { digest } = JSON.parse(text);
+  expect([text, page].map((one) => readRepro(fileOf('input', one)).digest)).toEqual([digest, digest]);
+  expect(() => readRepro(fileOf('input', ' <html>'))).toThrow(/HTML report that contains one/);
+  expect(() => readRepro(fileOf('input', '{ "findings": [] }'))).toThrow(/search file/);
+  for (const other of ['null', '1']) expect(() => readRepro(fileOf('input', other))).toThrow(ConfigError);
+});
+
+test('the nearest file of known findings applies, with either extension', () => {
+  const folder = newFolder({ 'orrery.known.yaml': '', 'a/orrery.known.yml': '' });
+  const found = ['a/b/one.ts', 'c/one.ts'].map((file) => relative(folder, findKnownFile(join(folder, file))));
+  expect(found).toEqual([join('a', 'orrery.known.yml'), 'orrery.known.yaml']);
+});
+
+test('only an entry for host-async without a cause changes verdicts', () => {
+  const entries = [{ code: 'host-async' }, { code: 'host-async', cause: 'x' }, { code: 'host-time' }];
+  expect(entries.map(acceptsCallback)).toEqual([true, false, false]);
+});
+
+test('a change of a version is shown with its values, and only what both runs have used can conflict', () => {
+  const before = { node: '20', gone: '1', same: '1' };
+  const now = { node: '22', added: '2', same: '1' };
+  expect(changedUses(before, now)).toEqual(['added (absent → 2)', 'gone (1 → absent)', 'node (20 → 22)']);
+  expect(conflictingUses(before, now)).toEqual(['node (20 → 22)']);
+});
+
+test('an error is cited at the first frame of the user’s code, once', () => {
+  const folder = newFolder();
+  const frames = ['node_modules/p/index.js:1:1', 'src/mine.ts:12:3'].map((file) => `    at f (${join(folder, file)})`);
+  const cause = Object.assign(new Error('boom'), { stack: ['Error: boom', ...frames].join('\n') });
+  const errors = [new Error('boom', { cause }), new Error('mine.ts:12: boom', { cause }), new Error('boom')];
+  expect(errors.map((error) => messageOf(error, folder))).toEqual([
+    'src/mine.ts:12: boom',
+    'src/mine.ts:12: boom',
+    'boom',
+  ]);
+});
+
+test.each(['.git/HEAD', 'package.json'])('a report shows only the code of the project, which has %s', (marker) => {
+  const files = ['app/test/one.ts', 'app/src/a.mjs', 'app/.env', 'app/node_modules/p/a.js', 'other/a.ts'];
+  const folder = newFolder({
+    ...Object.fromEntries(files.map((file) => [file, 'code'])),
+    [`app/${marker}`]: '',
+    'app/large.js': 'x'.repeat(200_001),
+  });
+  for (const source of [{ file: join(folder, files[0]) }, { folder: join(folder, 'app/test') }]) {
+    const read = projectSources(source);
+    const shown = [...files, 'app/large.js', 'app/missing.ts'].flatMap((file) => read(join(folder, file)) ?? []);
+    expect(shown).toEqual(['test/one.ts', 'src/a.mjs'].map((name) => ({ name, text: 'code' })));
+  }
+  expect(projectSources({})).toBeUndefined();
+});

@@ -1,0 +1,195 @@
+/** The files that a search writes, and how they are read, moved and merged. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { planInProcess, searchInProcess } from '../../harness/search/in-process.ts';
+import { ResultFiles, runCommand } from '../../harness/search/result-files.ts';
+import { MAX_WARNINGS, RunObserver } from '../../harness/search/run-observer.ts';
+import { mergeSearchFiles, movedSearchFile, parseSearchFile, withRepros } from '../../harness/search/search-file.ts';
+import { entryOf, searchFileOf, withReportRuns } from '../../harness/search/search-results.ts';
+import { joinedRecords } from '../../harness/search/shard-record.ts';
+import { beforeFirst } from '../support/before-first.ts';
+import { temporaryFolders } from '../support/folders.ts';
+import { toyScenario } from '../support/toy-scenario.ts';
+
+const newFolder = temporaryFolders('results');
+const one = { scenario: toyScenario };
+const RECORD = { minimiseRuns: 1, futures: 0, failures: [], examined: [] };
+let plan, entry, file, finding;
+
+beforeFirst(() => {
+  plan = planInProcess(toyScenario, { seed: '1', schedules: 5, params: { gap: '1s', limit: '2' }, out: newFolder() });
+  entry = searchInProcess(plan, (path) => `replay ${basename(path)}`);
+  const name = readdirSync(plan.out).find((other) => other.endsWith('.search.json'));
+  file = JSON.parse(readFileSync(join(plan.out, name), 'utf8'));
+  [finding] = file.findings;
+});
+
+const shard = (number, of, fields) => ({ ...file, parts: [{ number, of, planned: 3 }], ...fields });
+/** A file with a finding in each place that can have one. */
+const withFindings = (given) => ({
+  ...file,
+  findings: [given],
+  experiments: { warnings: [given] },
+  record: { ...RECORD, examined: [{ finding: given }, {}], experiments: { runs: { a: { finding: given }, b: {} } } },
+});
+
+test('a search in a test stops at its first failure, and writes its repro and its reports', () => {
+  const ends = readdirSync(plan.out).map((name) => name.replace(file.name, '').replace(/_[\d-]+/, '_N'));
+  expect(new Set(ends)).toEqual(
+    new Set([
+      ...['.search', '_N'].flatMap((stem) => ['html', 'json', 'md'].map((extension) => `${stem}.${extension}`)),
+      '_N.repro.json',
+      'last.repro.json',
+    ]),
+  );
+  expect(entry).toMatchObject({
+    isForTest: true,
+    isCompose: false,
+    changed: { gap: '1s', limit: '2' },
+    extent: { planned: 5, interrupted: false, shards: 1, of: 1 },
+    policy: { strict: false },
+  });
+  expect(entry.findings[0].replayCommand).toBe(`replay ${file.name}_${finding.index}.repro.json`);
+  expect([parseSearchFile(file, 'file').schedules, file.notReproduced]).toEqual([finding.index + 1, []]);
+});
+
+test.each([
+  [{ seed: undefined }, /file: seed/],
+  [{ seed: '' }, /file: seed.*non-empty/s],
+  [{ question: 1 }, /file: question.*a string/s],
+  [{ isExercise: false }, /file: isExercise.*true/s],
+  [{ parts: [{ number: 0, of: 1 }] }, /parts\.0.*i\/n/s],
+  [{ parts: [{ number: 2, of: 1 }] }, /parts\.0.*i\/n/s],
+  [{ parts: [2, 3].map((of) => ({ number: of, of })) }, /parts\.1.*count of 2/s],
+  [{ parts: [2, 2].map((of) => ({ number: 1, of })) }, /parts\.1.*only once/s],
+])('a search file with %j is rejected', (fields, message) => {
+  expect(() => parseSearchFile({ ...file, ...fields }, 'file')).toThrow(message);
+});
+
+test('a missing field, a file that is no object and a damaged repro are named', () => {
+  const { seed: _, ...rest } = file;
+  const damaged = { ...finding, repro: { ...finding.repro, seed: 1 } };
+  const examined = [{ index: 0, property: 'p', stage: 'shrunk', runs: 1, finding: damaged }];
+  expect(() => parseSearchFile(rest, 'file')).toThrow(/seed.*required/s);
+  expect(() => parseSearchFile(7, 'file')).toThrow(expect.objectContaining({ field: 'file', value: 7 }));
+  expect(() => parseSearchFile({ ...file, findings: [damaged] }, 'file')).toThrow(/findings\.0\.repro/);
+  expect(() => parseSearchFile({ ...file, record: { ...RECORD, examined } }, 'file')).toThrow(/record\.examined\.0/);
+});
+
+test('a moved search file points to its scenario from every repro', () => {
+  const at = (path) => ({ ...withFindings({ ...finding, repro: { ...finding.repro, file: path } }), file: path });
+  expect(movedSearchFile(at('../a.ts'), 'out', 'out/merged')).toStrictEqual(at('../../a.ts'));
+  const { repro: _, ...bare } = finding;
+  for (const other of [withFindings(bare), { ...file, findings: [], record: RECORD }])
+    expect(withRepros(other, () => 'changed')).toStrictEqual(other);
+});
+
+test('merged shards add up, and keep their record only if both have one', () => {
+  const checked = (index) => ({ checked: 2, diverged: [{ index }] });
+  const second = shard(2, 3, { unexamined: 1, determinism: checked(7), file: 'a.ts', given: './a.ts', record: RECORD });
+  const first = shard(1, 3, { unexamined: 2, determinism: checked(3), findings: [], record: RECORD });
+  const merged = mergeSearchFiles(second, first);
+  expect(merged).toMatchObject({
+    parts: [{ number: 1 }, { number: 2 }],
+    unexamined: 3,
+    determinism: { checked: 4, diverged: [{ index: 3 }, { index: 7 }] },
+    file: 'a.ts',
+    given: './a.ts',
+    record: RECORD,
+  });
+  expect(entryOf(merged, one, [], [])).toMatchObject({ extent: { planned: 6, shards: 2, of: 3 }, determinism: {} });
+  const plain = mergeSearchFiles(shard(1, 2, { record: RECORD }), shard(2, 2));
+  expect(['record', 'determinism', 'file', 'given'].filter((field) => field in plain)).toEqual([]);
+  expect(() => mergeSearchFiles(shard(1, 2), shard(2, 3))).toThrow(/count of 2/);
+  expect(() => mergeSearchFiles(shard(1, 2), shard(1, 2))).toThrow(/only once/);
+});
+
+test('merged records keep the code that knows its baseline', () => {
+  const [full, partial] = [{ baseline: {} }, { engine: 'e' }];
+  const pairs = [[full, partial], [partial, full], [partial], [undefined, partial]];
+  const codes = pairs.map(([a, b]) => joinedRecords({ ...RECORD, code: a }, { ...RECORD, code: b }).code);
+  expect(codes).toEqual([full, full, partial, partial]);
+});
+
+test.each([
+  [{}, {}, { planned: 5 }],
+  [{ isOver: false }, {}, { planned: 5, interrupted: true }],
+  [{ isExhausted: true }, {}, {}],
+  [{}, { schedules: Infinity }, {}],
+])('the end %j of the plan %j is recorded as %j', (end, fields, part) => {
+  const written = searchFileOf({ summary: file, isOver: true, unexamined: 0, ...end }, { ...plan, ...fields }, '.');
+  expect(written.parts).toStrictEqual([{ number: 1, of: 1, ...part }]);
+  expect(entryOf(written, one, [], []).extent).toStrictEqual({ interrupted: false, shards: 1, of: 1, ...part });
+});
+
+test('a finding that its report could not repeat counts as not reproduced', () => {
+  const findings = [3, 4].map((index) => ({ finding: { index }, hasDiverged: index === 4 }));
+  expect(withReportRuns(file, findings).notReproduced).toEqual([4]);
+});
+
+test('a replaced example loses its files, unless its path has been printed', () => {
+  const folder = newFolder();
+  const files = new ResultFiles(join(folder, 's.json'), one);
+  const search = (...indices) => ({ ...file, name: 's', findings: indices.map((index) => ({ ...finding, index })) });
+  const after = (next) => (files.write(next), readdirSync(folder).sort().join(' '));
+  files.announce(search(1).findings[0], search());
+  expect(readdirSync(folder).sort()).toEqual(['last.repro.json', 's_1.repro.json']);
+  expect([search(2), search(3), search(2)].map(after)).toEqual(
+    [2, 3, 2].map((index) => `last.repro.json s.json s_1.repro.json s_${index}.repro.json`),
+  );
+});
+
+test('two checks that fail in one run get different files, whose names stay', () => {
+  const files = new ResultFiles(join(newFolder(), 's.json'), one);
+  const [a, b, c] = ['a', 'b', 'c'].map((property) => ({ ...finding, index: 0, property }));
+  expect([b, a, b].map((failure) => files.reserve('s', failure))).toEqual(['s_0', 's_0-2', 's_0']);
+  const { findings } = files.write({ ...file, name: 's', findings: [a, b, c] });
+  expect(findings.map(({ base }) => base)).toEqual(['s_0-2', 's_0', 's_0-3']);
+});
+
+test.each([
+  [undefined, [undefined, undefined]],
+  ['a.ts', [expect.stringMatching(/^orrery search a\.ts --from /), undefined]],
+  ['a.yaml', [expect.stringMatching(/--from /), expect.stringMatching(/^orrery run a\.yaml .*--remedies$/)]],
+])('a finding of the file %s offers the commands that apply', (path, expected) => {
+  const [kept] = new ResultFiles(join(newFolder(), 's.json'), path && { ...one, file: path }).write(file).findings;
+  expect([kept.retestCommand, kept.remediesCommand]).toEqual(expected);
+});
+
+test('a finding without a repro is repeated from its faults', () => {
+  const folder = newFolder();
+  const findings = [{ ...finding, index: 0, seed: 'x', repro: undefined }];
+  const [kept] = new ResultFiles(join(folder, 's.json'), one).write({ ...file, name: 's', findings }).findings;
+  expect(kept.replayCommand).toMatch(/^orrery run toy --seed x --param gap=1s --param limit=2 --faults .*s_0\.faults/);
+  expect(readdirSync(folder).sort()).toEqual(['s.json', 's_0.faults.json']);
+  expect(JSON.parse(readFileSync(join(folder, 's_0.faults.json'), 'utf8'))).toEqual(finding.schedule);
+});
+
+test.each([
+  [{ broken: { seed: 'y', params: { limit: 3 } } }, {}, one, 'run toy --seed y --param limit=3 --faults f'],
+  [{}, {}, undefined, 'run … --seed x --faults f'],
+  [
+    { faultsUnknown: true },
+    {},
+    one,
+    'search toy --seed 1 --strategy random --profile a --profile b --schedules 3 --shard 3/3',
+  ],
+  [{ experiment: {} }, {}, undefined, 'search … --seed 1 --strategy random --schedules 3 --shard 3/3'],
+  [
+    {},
+    { coverage: { sessions: {} }, from: ['r'], changed: { n: '1' } },
+    one,
+    'search toy --seed 1 --from r --param n=1',
+  ],
+])('the command for the finding %j in the search %j repeats it', (fields, others, loaded, expected) => {
+  const search = { seed: '1', strategy: 'random', profile: 'a+b', params: {}, coverage: {}, ...others };
+  expect(runCommand({ index: 2, seed: 'x', ...fields }, 'f', loaded, search)).toBe(`orrery ${expected}`);
+});
+
+test('the runs of a task report a bounded number of different warnings', () => {
+  const observer = new RunObserver();
+  expect(observer.observed).toStrictEqual({});
+  for (let i = 0; i < 50; i++) observer.warn({ message: `warning ${i >> 1}` });
+  expect(new Set(observer.observed.warnings.map(({ message }) => message)).size).toBe(MAX_WARNINGS);
+});

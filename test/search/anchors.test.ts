@@ -1,0 +1,195 @@
+/** Faults are stated by the steps that they follow, and by the messages that they need. */
+import { describe, expect, test } from '@jest/globals';
+import { always, constant, crash, defineActor, defineScenario, holds, loss, ms, partition } from '../../sim/index.ts';
+import { pause, schedule } from '../../sim/index.ts';
+import { resolveSteps } from '../../sim/run/resolve-steps.ts';
+import { Anchors } from '../../sim/search/shrinking/anchors.ts';
+import { reduceToMessages } from '../../sim/search/shrinking/messages.ts';
+import { Reanchoring } from '../../sim/search/shrinking/reanchor.ts';
+import { shortenLists } from '../../sim/search/shrinking/shorten-lists.ts';
+import { ShrinkState } from '../../sim/search/shrinking/shrink-state.ts';
+import { Timing } from '../../sim/search/shrinking/timing.ts';
+import { Oracle } from '../../sim/search/trials/oracle.ts';
+import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
+
+const property = 'check';
+const LATENCY = 300;
+const trialOf = (...faults) => ({ seed: '1', params: {}, faults: schedule(faults) });
+
+/** Every 100 ms, `c` sends the next number to `a` or `b` in turn, which writes it without an fsync and confirms it. */
+const scenarioWith = (isViolated = () => false) =>
+  defineScenario({
+    name: 'numbers',
+    question: 'Which numbers arrive?',
+    duration: '2s',
+    recovery: false,
+    build({ world }) {
+      world.links({ latency: constant(LATENCY) });
+      const seen = { stored: [], confirmed: [] };
+      const put = (_state, { n }, ctx) => {
+        seen.stored.push(n);
+        ctx.disk.append('log', n);
+        ctx.send(ctx.sender, 'done', { n });
+      };
+      const server = defineActor({ role: 'server', init: () => ({}), on: { put } });
+      const servers = ['b', 'a'].map((id) => world.node(id, { actor: server }));
+      const next = (state, ctx) => {
+        ctx.send(servers[++state.n % 2], 'put', { n: state.n });
+        ctx.setTimer('next', ms(100));
+      };
+      const client = defineActor({
+        role: 'client',
+        init: () => ({ n: 0 }),
+        start: (_state, ctx) => ctx.setTimer('next', ms(100)),
+        on: { done: (_state, { n }) => void seen.confirmed.push(n) },
+        timers: { next },
+      });
+      world.node('c', { actor: client });
+      return { seen };
+    },
+    checks: ({ seen }) => [always(property, (view) => !isViolated(seen, view))],
+    expect: holds(),
+  });
+
+const sending = (n) => n * ms(100);
+const storing = (n) => sending(n) + LATENCY;
+const crashAt = (node, at, length = ms(10)) => crash({ id: 'F', node, at, for: length });
+
+describe('a fault is stated by its step', () => {
+  const scenario = scenarioWith();
+  const stated = (trial, form, earliest = 0) => new Anchors(scenario, trial).stated(trial.faults, form, earliest);
+  const DONE = { sends: 'done' };
+
+  test.each([
+    ['exact', 0, 'a', { node: 'a', ...DONE, peer: 'c', nth: 3 }],
+    ['role', 0, '$node', { role: 'server', ...DONE, nth: 5 }],
+    ['role', sending(4), '$node', { role: 'server', ...DONE, nth: 2, since: sending(4) }],
+    ['cause', 0, '$node', { role: 'server', ...DONE, nth: 5 }],
+    ['first', 0, '$node', { role: 'server', ...DONE }],
+  ])('in the form %s, counted from %i µs', (form, earliest, node, after) => {
+    const [fault] = stated(trialOf(crashAt('a', storing(5) + 1)), form, earliest);
+    expect([fault.node, fault.after, fault.for]).toEqual([node, after, ms(10)]);
+  });
+
+  test('of a peer, whose only node is named', () => {
+    const [fault] = stated(trialOf(crashAt('a', sending(3) + 1)), 'role');
+    expect([fault.node, fault.after]).toEqual(['$peer', { node: 'c', sends: 'put', nth: 3 }]);
+  });
+
+  test('in a partition, whose other side gets the node’s own name', () => {
+    const [fault] = stated(
+      trialOf(partition({ groups: [['a'], ['b', 'c']], at: storing(3) + 1, for: ms(10) })),
+      'role',
+    );
+    expect(fault.groups).toEqual([['$node'], ['a', 'b', 'c']]);
+  });
+
+  test.each([
+    ['starts at a whole millisecond', storing(1) + 700],
+    ['starts long after a step', storing(1) + 1_301],
+    ['follows only a step of other nodes', storing(2) + 1],
+  ])('unless it %s', (_, at) => {
+    const trial = trialOf(crashAt('a', at));
+    expect(stated(trial, 'exact')).toEqual(trial.faults);
+  });
+
+  test('unless shrinking has moved its start or its end', () => {
+    const trial = trialOf(crashAt('a', storing(1) + 1, ms(100)));
+    const anchors = new Anchors(scenario, trial);
+    const statedWith = (fields) => anchors.stated([{ ...trial.faults[0], ...fields }], 'exact', 0)[0];
+    const all = [{}, { for: ms(50) }, { at: storing(1) + 11, for: ms(100) - 10 }].map(statedWith);
+    expect(all.map((fault) => ['after', 'until'].filter((field) => fault[field]).join())).toEqual([
+      'after,until',
+      'after',
+      'until',
+    ]);
+  });
+
+  const later = (at) => crash({ id: 'G', node: 'b', at, for: ms(10) });
+
+  test.each([
+    ['a delay', ['exact', 'cause'], [crashAt('a', storing(3) + 90)]],
+    ['an end at a step', ['exact', 'role', 'cause'], [crashAt('a', storing(3) + 1, ms(300))]],
+    ['an earlier fault that has ended', ['exact', 'role'], [crashAt('a', ms(150)), later(storing(8) + 1)]],
+    ['an earlier fault that lasts', ['exact', 'role'], [crashAt('a', ms(150), ms(1_200)), later(storing(8) + 1)]],
+    ['a wait for the end of another', ['role'], [crashAt('a', ms(750), ms(50) + 400), later(storing(8) + 200)]],
+  ])('and then has the same times: %s', (_, forms, faults) => {
+    const trial = trialOf(...faults);
+    const windowsOf = (all) => all.map(({ node, at, for: length }) => [node, at, length]);
+    for (const form of forms) {
+      const steps = stated(trial, form);
+      expect(steps.at(-1).after).toBeDefined();
+      expect(windowsOf(resolveSteps(scenario, trial, steps).faults)).toEqual(windowsOf(trial.faults));
+    }
+  });
+});
+
+describe('the timing of a fault', () => {
+  const isDown = (view, id) => view.node(id).status === 'crashed';
+  const ending = (count) => (seen, view) => isDown(view, 'a') && seen.stored.length === count;
+  const cutOff = ({ stored, confirmed }, view) => view.now > ms(150) && stored.includes(1) && !confirmed.includes(1);
+  const cut = (at) => partition({ id: 'F', groups: [['a'], ['c']], at, for: ms(10) });
+  const afterSending = (_, view) => isDown(view, 'a') && view.now > sending(1) && view.now < sending(1) + 5;
+
+  test.each([
+    [crashAt('a', storing(1) + 1), ending(1), /^right after it sent .done. to c, while it had unsynced writes$/],
+    [crashAt('a', sending(1) + 1), afterSending, /^right after c sent .put. to a and before the message arrived$/],
+    [cut(storing(1) + 1), cutOff, /^right after a sent .done. to c and before the message arrived$/],
+    [crashAt('a', storing(1) + 1), (_, view) => isDown(view, 'a'), /^undefined$/],
+  ])('is explained if the failure needs it: %#', (fault, isViolated, expected) => {
+    const timing = new Timing(scenarioWith(isViolated), trialOf(fault), { property });
+    const [row] = timing.explained([{ id: 'F' }]);
+    expect(String(row.timing)).toMatch(expected);
+    expect([[...timing.forms(0, ['exact'])].length, timing.steps.length]).toEqual([row.timing ? 1 : 0, 1]);
+  });
+
+  test('is kept when an earlier fault that has shifted its step goes', () => {
+    const shifted = storing(3) + ms(50);
+    const trial = trialOf(pause({ id: 'P', node: 'c', at: ms(50), for: ms(100) }), crashAt('a', shifted + 1));
+    const unconfirmed = (seen, view) => ending(3)(seen, view) && seen.confirmed.length === 2;
+    const oracle = new Oracle(new TrialRuns(scenarioWith(unconfirmed)), { property, budget: 20 });
+    const reanchoring = new Reanchoring(oracle, trial);
+    const moved = reanchoring.retry(trial, { ...trial, faults: trial.faults.slice(1) }, ['exact']);
+    expect(moved.faults).toMatchObject([{ id: 'F', at: storing(3) + 1 }]);
+    expect(trial.faults.map((fault) => reanchoring.isTight(trial, fault))).toEqual([false, true]);
+    const { runs } = oracle;
+    const shorter = trial.faults.with(1, { ...trial.faults[1], for: ms(5) });
+    expect([reanchoring.retry(trial, { ...trial, faults: shorter }, ['exact']), oracle.runs]).toEqual([
+      undefined,
+      runs,
+    ]);
+  });
+});
+
+describe('a lossy network', () => {
+  const lacking =
+    (...numbers) =>
+    ({ stored }) =>
+      stored.includes(17) && !numbers.some((n) => stored.includes(n));
+  const lossy = (fields) => ({
+    ...loss({ id: 'L', from: '*', to: '*', probability: 1, at: 0, for: ms(1_650) }),
+    ...fields,
+  });
+  const stateOf = (isViolated, fault) =>
+    new ShrinkState(new Oracle(new TrialRuns(scenarioWith(isViolated)), { property, budget: 300 }), trialOf(fault));
+  const ALL = ['a', 'b'].flatMap((to) => Array.from({ length: 8 }, (_, i) => ['c', to, i + 1]));
+
+  test.each([
+    ['a probability', { probability: 0.999 }, (m) => reduceToMessages(m, Infinity)],
+    ['a probability, if the violation is dated too early', { probability: 0.999 }, (m) => reduceToMessages(m, 0)],
+    ['a list', { messages: ALL }, (m) => shortenLists(m, 100)],
+  ])('with %s is reduced to the messages that matter, and to their time', (_, fields, pass) => {
+    const m = stateOf(lacking(5, 9), lossy(fields));
+    pass(m);
+    const [{ messages, ...fault }] = m.trial.faults;
+    expect(fault).toMatchObject({ from: ['c'], to: ['a'], probability: 1, at: sending(5), for: ms(401) });
+    expect([messages.length, messages[1][2] - messages[0][2]]).toEqual([2, 2]);
+  });
+
+  test('keeps its list if there is no run left for it', () => {
+    const m = stateOf(lacking(5), lossy({ messages: ALL }));
+    shortenLists(m, 1);
+    expect(m.trial.faults[0].messages.length).toBeGreaterThan(10);
+    expect(m.oracle.runs).toBeLessThanOrEqual(3);
+  });
+});

@@ -1,0 +1,407 @@
+/** Each pass of the shrinker, against a failure whose condition is a plain function of the trial. */
+import { describe, expect, test } from '@jest/globals';
+import { clockDrift, clockOffset, correlated, crash, destroy, kill, loss, pause } from '../../sim/index.ts';
+import { ms, s, schedule } from '../../sim/index.ts';
+import { extendedBy } from '../../sim/base/run-seed.ts';
+import { FaultBounds } from '../../sim/search/shrinking/fault-bounds.ts';
+import { leastTiming, timingNeeds } from '../../sim/search/shrinking/least-timing.ts';
+import * as likely from '../../sim/search/shrinking/likely-faults.ts';
+import { softenFaults } from '../../sim/search/shrinking/mildest.ts';
+import { shrinkChoices } from '../../sim/search/shrinking/minimise-choices.ts';
+import { roundTimes, shortenFaults, weakenFaults } from '../../sim/search/shrinking/minimise-faults.ts';
+import { dropExtension, dropSequences, flattenNoise, removeNodes } from '../../sim/search/shrinking/minimise-world.ts';
+import { necessityOf } from '../../sim/search/shrinking/necessity.ts';
+import { findFaultless, tryOtherSeeds } from '../../sim/search/shrinking/other-seeds.ts';
+import { ShrinkState } from '../../sim/search/shrinking/shrink-state.ts';
+import { StepNames } from '../../sim/search/shrinking/step-names.ts';
+import { removeUnnecessaryFaults } from '../../sim/search/shrinking/unnecessary-faults.ts';
+import { Oracle } from '../../sim/search/trials/oracle.ts';
+import { pair } from './toy-designs.ts';
+
+const property = 'check';
+const always = () => true;
+const trialOf = (faults, fields) => ({ seed: 'seed', params: { nodes: 6 }, faults: schedule(faults), ...fields });
+const down = (n, at = s(n), length = s(1)) => crash({ node: `n${n}`, at, for: length });
+const nodesOf = ({ faults }) => faults.map(({ node }) => node.slice(1)).join('');
+const needs = (digits) => (trial) => [...digits].every((digit) => nodesOf(trial).includes(digit));
+const endOf = (fault) => fault.at + (fault.for ?? Infinity);
+
+/** Stands in for the runs of a scenario. `fails` returns a boolean, or the status of the check. */
+function runsWhere(fails) {
+  const runs = { scenario: pair, count: 0, limit: Infinity, tried: [], repeats: always, checkLimit() {} };
+  runs.of = runs.confirmed = (trial) => {
+    const answer = fails(trial);
+    const status = typeof answer === 'string' ? answer : answer ? 'violated' : 'held';
+    runs.count++;
+    runs.tried.push(trial);
+    const verdicts = [{ check: property, id: property, kind: 'always', status }];
+    return { result: { status, verdicts, operations: [], faults: [], engine: { events: 1 } } };
+  };
+  return runs;
+}
+
+/** Applies a pass, and returns the trial that it keeps, with all that it has tried. */
+function after(pass, trial, fails, { reanchoring, fixed } = {}) {
+  const runs = runsWhere(fails);
+  const m = new ShrinkState(new Oracle(runs, { property, budget: 1_000 }), trial, reanchoring, fixed);
+  pass(m);
+  return { ...m.trial, tried: runs.tried, steps: m.kept };
+}
+
+describe('times', () => {
+  const covers = (from, to) => (trial) => trial.faults.some((fault) => fault.at <= from && endOf(fault) >= to);
+  const tight = { isTight: always, bounds: { admit: always }, retry() {} };
+
+  test.each([
+    ['with an end', down(1, s(1), s(8))],
+    ['without an end', crash({ node: 'n1', at: s(1) })],
+  ])('a fault %s is narrowed to the window that matters, in a few runs', (_, fault) => {
+    const { faults, tried } = after(shortenFaults, trialOf([fault]), covers(s(4), s(5)));
+    const [{ at, for: length }] = faults;
+    expect([at > s(3.7), length < s(1.8), at % ms(10), tried.length <= 10]).toEqual([true, true, 0, true]);
+  });
+
+  test('a fault that must stay until the end only starts later', () => {
+    const { faults } = after(shortenFaults, trialOf([crash({ node: 'n1', at: s(1) })]), covers(s(9), Infinity));
+    expect([faults[0].at > s(8), faults[0].for]).toEqual([true, undefined]);
+  });
+
+  test.each([
+    ['an instantaneous fault', destroy({ node: 'n1', at: s(1) })],
+    ['a fault of one millisecond', down(1, s(1), ms(1))],
+    [
+      'a fault that lists its messages',
+      { ...loss({ from: 'n1', to: 'n2', probability: 1, at: 1, for: s(1) }), messages: [] },
+    ],
+  ])('%s is not shortened', (_, fault) => {
+    const trial = { ...trialOf([]), faults: [{ ...fault, id: 'f' }] };
+    expect(after(shortenFaults, trial, always).tried).toEqual([]);
+  });
+
+  test('a fault right after a step keeps its start unless it can move far', () => {
+    const startOf = (length) => {
+      const trial = trialOf([down(1, 1_000_001, length)]);
+      return after(shortenFaults, trial, covers(Infinity, 1_000_001 + length), { reanchoring: tight }).faults[0].at;
+    };
+    expect([startOf(ms(15)), startOf(ms(100)) > ms(1_090)]).toEqual([1_000_001, true]);
+  });
+
+  test.each([
+    [[1_634_567, 2_345_678], always, [s(2), s(2)]],
+    [[1_634_567, 2_345_678], covers(ms(1_700), 0), [ms(1_600), ms(2_300)]],
+    [[1_634_567, 2_345_678], covers(ms(1_700), ms(3_950)), [ms(1_630), ms(2_350)]],
+    [[1_634_567, 50_000], always, [ms(1_600), ms(100)]],
+    [[1_634_567, 49_000], always, [ms(1_630), ms(50)]],
+    [[1_634_567, undefined], always, [s(2), undefined]],
+    [[s(2), 2_345_678], always, [s(2), s(2)]],
+    [[1_634_567, 2_345_678], always, [s(1), s(2)], tight],
+    [[1_634_567, 2_345_678], ({ faults }) => faults[0].at === 1_634_567, [1_634_567, s(2)], tight],
+  ])('the window %j is rounded as far as the failure allows: %#', ([at, length], fails, expected, ...rest) => {
+    const trial = trialOf([crash({ node: 'n1', at, ...(length && { for: length }) })]);
+    const [fault] = after(roundTimes, trial, fails, { reanchoring: rest[0] }).faults;
+    expect([fault.at, fault.for]).toEqual(expected);
+  });
+
+  test.each([ms(1), ms(37), ms(2_500)])('the mildest pause for an SLO is within a tenth of %i µs', (least) => {
+    const trial = trialOf([pause({ node: 'n1', at: ms(1_234), for: s(8) })]);
+    const soften = (m) => softenFaults(m, true);
+    const { faults, tried } = after(soften, trial, ({ faults: [fault] }) => fault.for >= least);
+    expect([faults[0].for <= least / 0.9, faults[0].at % ms(100), tried.length < 16]).toEqual([true, 0, true]);
+  });
+
+  test('the mildest fault for an SLO has the fewest nodes, and nearly the lowest probability', () => {
+    const trial = trialOf([loss({ from: ['n1', 'n2'], to: '*', probability: 0.9, at: s(1), for: s(1) })]);
+    const fails = ({ faults: [{ from, to, probability }] }) =>
+      from.includes('n2') && (to === '*' || to.includes('n3')) && probability >= 0.3;
+    const [{ from, to, probability }] = after((m) => softenFaults(m, false), trial, fails).faults;
+    expect([from, to, probability < 0.3 / 0.8]).toEqual([['n2'], ['n3'], true]);
+  });
+
+  test.each([
+    [s(3), true],
+    [s(11.9), false],
+  ])('a run with a fault at %i µs returns to its usual length: %s', (at, isUsual) => {
+    const { seed } = after(dropExtension, trialOf([down(1, at)], { seed: extendedBy('seed', s(10)) }), always);
+    expect(seed === 'seed').toBe(isUsual);
+  });
+});
+
+test('a kill does not become a signal that only a program handles', () => {
+  const trial = trialOf([kill({ node: 'n1', at: s(1), for: s(1) })]);
+  expect(after(weakenFaults, trial, always).faults[0].kind).toBe('kill');
+});
+
+test('nodes are removed with their faults and operations, unless that aspect is fixed', () => {
+  const trial = trialOf([down(1), down(6)], { limited: { only: { n1: [], n6: [] } } });
+  const fails = ({ params }) => params.nodes >= 3;
+  const fewer = after(removeNodes, trial, fails);
+  expect([fewer.params, nodesOf(fewer), fewer.limited]).toEqual([{ nodes: 3 }, '1', { only: { n1: [] } }]);
+  expect(after(removeNodes, trial, fails, { fixed: ['nodes'] })).toMatchObject({ params: { nodes: 6 }, tried: [] });
+});
+
+test('jitter is removed only if the failure remains, and each kept step is counted', () => {
+  const kept = [true, false].map((fails) => after(flattenNoise, trialOf([]), () => fails));
+  expect(kept.map(({ noise, steps }) => [noise, steps])).toEqual([
+    ['nominal', { noise: 1 }],
+    [undefined, {}],
+  ]);
+});
+
+test('one request sequence always stays', () => {
+  const sequences = ['a', 'b', 'c'].map((name) => ({ name, steps: [] }));
+  expect(after((m) => dropSequences(m, { sequences }), trialOf([]), always).sequences).toHaveLength(1);
+});
+
+describe('guesses', () => {
+  const five = trialOf([1, 2, 3, 4, 5].map((n) => down(n)));
+  const shownOf = (trial, witness, outcomes = {}) => ({
+    verdicts: [{ check: property, id: property, witness }],
+    faults: trial.faults.map(({ id, node }) => ({ id, nodes: [node], effects: 1, ...outcomes[node] })),
+  });
+
+  test.each([
+    ['the latest first', {}, {}, ['', '5', '4', '3']],
+    ['none after the violation', { at: s(3) }, {}, ['', '3', '2', '1', '123']],
+    ['none without an effect', {}, { n5: { effects: 0 } }, ['', '4', '3', '2', '1234']],
+    ['that of a node in the witness first', { nodes: ['n2'] }, {}, ['', '2', '5', '4']],
+    ['one that has lost writes first', {}, { n1: { lostWritesOn: ['n1'] } }, ['', '1', '5', '4']],
+  ])('faults are tried alone, %s', (_, witness, outcomes, expected) => {
+    const { tried } = after((m) => likely.keepSuspects(m, shownOf(five, witness, outcomes)), five, needs('12345'));
+    expect(tried.map(nodesOf)).toEqual(expected);
+  });
+
+  test('a crash is tried before a later pause, and the first guess that fails is kept', () => {
+    const trial = trialOf([
+      down(1),
+      pause({ node: 'n2', at: s(2), for: s(1) }),
+      clockDrift({ node: 'n3', ppm: 9, at: s(3) }),
+    ]);
+    const kept = after((m) => likely.keepSuspects(m, shownOf(trial, {})), trial, needs('2'));
+    expect([kept.tried.map(nodesOf), nodesOf(kept)]).toEqual([['', '1', '2'], '2']);
+  });
+
+  test.each([
+    ['trimFaults', likely.trimFaults, '24', '24'],
+    ['isolateTrigger', likely.isolateTrigger, '24', '24'],
+    ['keepLastFaults', (m) => likely.keepLastFaults(m, 2), '12', '12'],
+    ['keepLastFaults', (m) => likely.keepLastFaults(m, 2), '5', '345'],
+    ['keepLastFaults', (m) => likely.keepLastFaults(m, 2), '25', '12345'],
+    ['keepLastFaults of few faults', (m) => likely.keepLastFaults(m, 5), '1', '12345'],
+  ])('%s keeps what the failure needs: %#', (_, pass, needed, expected) => {
+    expect(nodesOf(after(pass, five, needs(needed)))).toBe(expected);
+  });
+
+  test('a trigger on several nodes becomes the crash of one', () => {
+    const trial = trialOf([correlated({ nodes: ['n1', 'n2', 'n3'], at: s(1), for: s(1) })]);
+    const fails = ({ faults }) => JSON.stringify(faults).includes('n2');
+    expect(after(likely.isolateTrigger, trial, fails).faults).toMatchObject([{ kind: 'crash', node: 'n2' }]);
+  });
+
+  test.each([
+    [undefined, Infinity],
+    [{ at: 5 }, 5],
+    [{ at: 5, lost: { by: { at: 9 } } }, 9],
+    [{ at: 5, lost: {} }, 7],
+    [{ at: 7, lost: {} }, 7],
+  ])('the violation with the witness %j is dated at %d', (witness, expected) => {
+    const other = (kind, status, at) => ({ check: 'other', kind, status, witness: { at } });
+    const others = [
+      other('always', 'violated', 4),
+      other('eventually', 'violated', 6),
+      other('always', 'undecided', 6),
+    ];
+    const verdicts = [{ check: property, witness }, ...others, other('always', 'violated', 7)];
+    expect(likely.violationTime({ verdicts }, property)).toBe(expected);
+  });
+});
+
+describe('other seeds', () => {
+  const four = [1, 2, 3, 4].map((n) => down(n));
+  const lucky = (needed) => (trial) => trial.seed === 'seed~6' && needs(needed)(trial);
+
+  test.each([
+    ['one fault', trialOf(four), '3', '3'],
+    ['two faults', trialOf(four.slice(0, 3)), '13', '13'],
+    ['nothing if few faults are left', trialOf(four.slice(0, 2)), '1', '12'],
+    ['nothing once operations are limited', trialOf(four, { limited: {} }), '3', '1234'],
+  ])('are tried with %s', (_, trial, needed, expected) => {
+    expect(nodesOf(after(tryOtherSeeds, trial, lucky(needed)))).toBe(expected);
+  });
+
+  const space = { options: { seed: '1' }, safetyOnly: false, decided: (run) => run };
+  /** Without faults, every `period`th seed fails. With them, the first seed does, and the others if `isCause`. */
+  function faultless(period, isCause, { budget = 50, stop = () => false, faults = [down(1)] } = {}) {
+    const number = (seed) => Number(seed.split('~')[1] ?? NaN);
+    const runs = runsWhere(({ seed, faults: { length } }) =>
+      length > 0 ? isCause || seed === 'seed' : period === 0 || number(seed) % period === 0,
+    );
+    const found = findFaultless(space, runs, trialOf(faults), { property, budget, stop });
+    return [found && (found.seed === 'seed' ? 'same' : number(found.seed)), runs.count];
+  }
+
+  test.each([
+    ['the same seed fails without them', [0, true], ['same', 3]],
+    ['all other seeds fail without them', [1, true], [1, 9]],
+    ['a rare seed fails, and the faults fail no other', [10, false], [10, 14]],
+    ['a rare seed fails, and the faults fail all others', [10, true], [undefined, 19]],
+    ['no seed within the budget fails', [10, false, { budget: 5 }], [undefined, 7]],
+    ['the search has stopped', [0, true, { stop: always }], [undefined, 2]],
+    ['there are none', [0, true, { faults: [] }], [undefined, 1]],
+  ])('decide whether the faults are the cause if %s', (_, args, [seed, most]) => {
+    const [found, count] = faultless(...args);
+    expect([found, count <= most]).toEqual([seed, true]);
+  });
+});
+
+describe('the necessity table', () => {
+  const two = [down(1), down(2)];
+  const tableOf = (fails, trial = trialOf(two), stop) =>
+    necessityOf(runsWhere(fails), trial, { property, ignoresHealing: true }, stop).map(({ without, withoutAll }) =>
+      [without, withoutAll ?? []].flat().join('/'),
+    );
+  const undecidedIfLimited = ({ limited }) => (limited ? 'undecided' : 'held');
+
+  test.each([
+    ['one necessary fault', [needs('1')], ['passes', 'still fails']],
+    ['two sufficient faults', [({ faults }) => faults.length > 0], Array(2).fill('still fails/passes')],
+    ['a single unnecessary fault', [always, trialOf([down(1)])], ['still fails']],
+    ['too few operations', [undecidedIfLimited, trialOf(two, { limited: {} })], ['passes', 'passes']],
+    ['an undecided check', [() => 'undecided'], ['undecided', 'undecided']],
+    ['a stopped search', [always, trialOf(two), always], ['not tested', 'not tested']],
+  ])('of %s', (_, args, expected) => {
+    expect(tableOf(...args)).toEqual(expected);
+  });
+
+  test('removes the unnecessary faults, counts those steps, and keeps the reason why shrinking has ended', () => {
+    const given = { trial: trialOf([...two, down(3)]), steps: { time: 1 }, ended: 'budget' };
+    const remove = (stop) => removeUnnecessaryFaults(runsWhere(needs('2')), given, { property }, stop).minimised;
+    const { trial, steps, ended } = remove(() => false);
+    expect([nodesOf(trial), steps, ended]).toEqual(['2', { time: 1, faults: 2 }, 'budget']);
+    expect(nodesOf(remove(always).trial)).toBe('123');
+  });
+});
+
+describe('the least bad timing', () => {
+  const paused = (length) => trialOf([pause({ node: 'n1', at: s(1), ...(length && { for: length }) })]);
+  const longerThan = (least) => runsWhere(({ faults }) => endOf(faults[0]) - s(1) >= least);
+
+  test.each([
+    [s(5), ms(730)],
+    [undefined, s(3)],
+    [s(5), s(5)],
+  ])('of a pause of %s µs is within 2 %% of %i µs', (length, least) => {
+    const runs = longerThan(least);
+    const { failsAt, passesAt, trial } = leastTiming(runs, paused(length), 'pause', { property });
+    expect([passesAt < least, failsAt >= least, failsAt <= 1.02 * passesAt]).toEqual([true, true, true]);
+    expect([trial.faults[0].for, runs.count <= 13]).toEqual([failsAt, true]);
+  });
+
+  test.each([
+    ['any pause is enough', s(5), 0],
+    ['only an endless one is', undefined, Infinity],
+    ['the given one is mild', 1, 1],
+  ])('is not reported if %s', (_, length, least) => {
+    expect(timingNeeds(longerThan(least), paused(length), { property })).toEqual([]);
+  });
+
+  test.each([
+    ['drift', clockDrift({ node: 'n1', ppm: 200_000, at: s(1), for: s(5) }), ({ ppm }) => ppm >= 50_000],
+    ['skew', clockOffset({ node: 'n1', by: s(4), at: s(1), for: s(5) }), ({ by }) => by >= s(1)],
+  ])('is listed only as %s', (kind, fault, fails) => {
+    const runs = runsWhere(({ faults }) => fails(faults[0]));
+    expect(timingNeeds(runs, trialOf([fault]), { property }).map((need) => need.kind)).toEqual([kind]);
+  });
+});
+
+test.each([
+  ['stay where they are', [0, s(11)], true],
+  ['move towards each other', [s(2), s(5)], true],
+  ['touch', [s(2), s(3)], false],
+  ['end later than any could', [0, s(11) + 1], false],
+])('faults that follow their steps may %s: %j, %s', (_, starts, isAdmitted) => {
+  const before = trialOf([down(1, 0), down(2, s(11))]);
+  const moved = before.faults.map((fault, i) => ({ ...fault, at: starts[i] }));
+  expect(new FaultBounds(pair, before).admit(moved, before.faults)).toBe(isAdmitted);
+});
+
+test.each([
+  ['the rarer action', { sends: 3, writes: 2 }, 'writes'],
+  ['the more telling of two that are equally rare', { writes: 2, sends: 2 }, 'sends'],
+  ['an action rather than a slightly rarer cause', { receives: 2, syncs: 3 }, 'syncs'],
+  ['an action rather than a slightly rarer fault point', { reaches: 2, syncs: 3 }, 'syncs'],
+  ['a much rarer cause', { receives: 1, syncs: 3 }, 'receives'],
+])('a step is named by %s', (_, counts, expected) => {
+  const names = new StepNames();
+  const stepOf = (verbs) => ({ node: { role: 'r' }, actions: verbs.map((verb) => ({ verb, name: 'x' })) });
+  for (const [verb, count] of Object.entries(counts)) for (let i = 0; i < count; i++) names.add(stepOf([verb, verb]));
+  const step = stepOf(Object.keys(counts));
+  expect(names.rarest(step, step.actions).action.verb).toBe(expected);
+});
+
+describe('the choices of an exercise', () => {
+  const use = (fields) => ({ action: 'use', ...fields });
+  const callsIn = (choices) => Object.values(choices).filter(({ action }) => action);
+  const numbered = (calls) => Object.fromEntries(calls.map((call, i) => [`call ${i + 1}`, call]));
+  const shrunk = (choices, fails, calmChoices = {}) =>
+    after(
+      (m) => shrinkChoices(m, { choices, calmChoices }),
+      trialOf([]),
+      ({ limited }) => fails(callsIn(limited.choices), limited.choices),
+    ).limited?.choices;
+
+  test.each([
+    [
+      'unneeded calls, fields and waits go, and ids start at 1',
+      { 'call 3': use({ at: 9 }), 'call 7': use({ key: 'b', cancel: 4 }), 'task(3) #1': { wait: 5 } },
+      (calls) => calls.some(({ key }) => key === 'b'),
+      { 'call 1': use({ key: 'b' }) },
+    ],
+    [
+      'references follow the new ids',
+      { 'call 4': use(), 'call 9': use({ after: 'call 4' }), 'db.set(a, 9) #1': { fails: true } },
+      (calls, all) => calls.length > 1 && calls[1].after in all && Object.values(all).some(({ fails }) => fails),
+      { 'call 1': use(), 'call 2': use({ after: 'call 1' }), 'db.set(a, 2) #1': { fails: true } },
+    ],
+    ['ids stay if the failure needs them', { 'call 4': use() }, (_, all) => 'call 4' in all, { 'call 4': use() }],
+    [
+      'times start at 0, and numbers become round with their sign',
+      numbered([use({ at: 1_000, cancel: -7 }), use({ at: 1_347, ends: 275 })]),
+      ([a, b]) => b?.at - a?.at >= 330 && b.at - a.at < 400 && a.cancel < 0 && b.ends >= 200,
+      numbered([use({ at: 0, cancel: -1 }), use({ at: 340, ends: 200 })]),
+    ],
+    [
+      'microtasks keep only their order',
+      numbered([use({ microtasks: 8 }), use({ microtasks: 5 }), use()]),
+      ([a, b, c]) => c !== undefined && a.microtasks > b.microtasks,
+      numbered([use({ microtasks: 2 }), use({ microtasks: 1 }), use()]),
+    ],
+    [
+      'a call goes together with the use of a fake that it causes',
+      { ...numbered([use(), use(), use()]), 'connect() #3': { fails: true } },
+      (calls, all) => all[`connect() #${calls.length}`]?.fails === true && calls.length > 0,
+      { 'call 1': use(), 'connect() #1': { fails: true } },
+    ],
+    [
+      'a cancellation waits for fewer fakes when a call goes',
+      numbered([use(), use(), use({ ends: 3 })]),
+      (calls) => calls.at(-1)?.ends === calls.length,
+      numbered([use({ ends: 1 })]),
+    ],
+    [
+      'many calls become a plain burst',
+      { ...numbered(Array.from({ length: 40 }, (_, at) => use({ at }))), 'task() #2': { wait: 70 } },
+      (calls, all) => calls.length >= 19 && 'task() #2' in all,
+      { ...numbered(Array(19).fill(use())), 'task() #2': {} },
+    ],
+  ])('%s', (_, choices, fails, expected) => {
+    expect(shrunk(choices, fails)).toEqual(expected);
+  });
+
+  test('the calls of the test of recovery join the workload if the failure needs them', () => {
+    const fails = (calls) => calls.some(({ key }) => key === 'c');
+    expect(shrunk({ 'call 1': use() }, fails, { 'call 2': use({ key: 'c' }) })).toEqual({
+      'call 1': use({ key: 'c' }),
+    });
+    expect(shrunk({ 'call 1': use() }, fails)).toBeUndefined();
+  });
+});

@@ -1,0 +1,133 @@
+/** The copies of payloads and of shared state, and the samples that find shared memory. */
+import { expect, test } from '@jest/globals';
+import { blankLike, contentsOf, hasContents, setContents } from '../../sim/world/guards/object-contents.ts';
+import { PayloadCopier } from '../../sim/world/guards/payload-copier.ts';
+import { MessageSample } from '../../sim/world/guards/shared-memory.ts';
+import { drive, newWorld } from '../support/bare-world.ts';
+
+class Job {
+  list = [1];
+}
+class Bytes extends Uint8Array {
+  constructor() {
+    super([1, 2]);
+  }
+}
+class BusyError extends Error {
+  name = 'BusyError';
+}
+
+const copier = () => new PayloadCopier([], false);
+const flatten = (instance) => ({ ...instance });
+const bury = (value, depth) => (depth === 0 ? value : [bury(value, depth - 1)]);
+const dig = (value, depth) => (depth === 0 ? value : dig(value[0], depth - 1));
+
+/** Each holds `inner`, and returns it again. */
+const HOLDERS = {
+  'a record': [(inner) => ({ inner }), ({ inner }) => inner],
+  'a record without a prototype': [(inner) => Object.assign(Object.create(null), { inner }), ({ inner }) => inner],
+  'a field of an array': [(inner) => Object.assign([1], { inner }), ({ inner }) => inner],
+  'a field of an array with a hole': [(inner) => Object.assign(Array(1), { inner }), ({ inner }) => inner],
+  'a key of a Map': [(inner) => new Map([[inner, 1]]), (map) => [...map.keys()][0]],
+  'a Set': [(inner) => new Set([inner]), (set) => [...set][0]],
+  'the cause of an error': [(cause) => new RangeError('x', { cause }), ({ cause }) => cause],
+  'a field of an error': [(inner) => Object.assign(new Error(), { inner }), ({ inner }) => inner],
+};
+
+test.each(Object.keys(HOLDERS))('an object in %s is copied once, at any depth', (name) => {
+  const [hold, take] = HOLDERS[name];
+  for (const depth of [0, 48, 49, 50, 60]) {
+    const inner = { n: 1 };
+    const holder = hold(inner);
+    const [first, deep] = copier().copy([inner, bury(holder, depth)]);
+    const copy = dig(deep, depth);
+    expect([take(copy) === first, first === inner, copy === holder]).toEqual([true, false, false]);
+    expect(Reflect.ownKeys(copy)).toEqual(Reflect.ownKeys(holder));
+    expect(Object.getPrototypeOf(copy)).toBe(Object.getPrototypeOf(holder));
+  }
+});
+
+test('a very deep payload does not overflow the stack', () => {
+  let chain = { next: undefined };
+  for (let i = 0; i < 20_000; i++) chain = i % 2 === 0 ? [chain] : { next: chain };
+  expect(copier().copy(chain).next[0]).not.toBe(chain.next[0]);
+});
+
+test('an instance is passed as it is, or stored as structuredClone would', () => {
+  for (const instance of [new Job(), new BusyError('busy')]) {
+    const stored = copier().copy(instance, flatten);
+    expect([copier().copy(instance) === instance, { ...stored }]).toEqual([true, { ...instance }]);
+    expect(stored.constructor.name).toBe(structuredClone(instance).constructor.name);
+  }
+  expect(copier().copy(new Bytes())).toStrictEqual(new Uint8Array([1, 2]));
+});
+
+test('the first messages are inspected, then ever fewer, and a few that are larger than all before', () => {
+  const dueAmong = (sizes) => {
+    const sample = new MessageSample();
+    return sizes.flatMap((objects, i) => (sample.isDue(objects) ? i + 1 : []));
+  };
+  expect(dueAmong(Array(300).fill(1))).toEqual([1, 2, 3, 4, 16, 64, 256]);
+  expect(dueAmong(Array.from({ length: 20 }, (_, i) => i))).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 16]);
+});
+
+test.each([
+  ['the state', (sent) => sent, 'the state'],
+  ['a field', (sent) => ({ n: 1, own: sent }), 'state.own'],
+  ['a record', (sent) => ({ other: [{}], own: { sent } }), 'state.own'],
+  ['a Map', (sent) => ({ own: new Map([['k', sent]]) }), 'state.own'],
+  ['a Set', (sent) => ({ own: new Set([sent]) }), 'state.own'],
+  ['the end of a long list', (sent) => ({ own: [...Array.from({ length: 500 }, () => ({})), sent] }), 'state.own'],
+  ['an instance, whose fields are its own', (sent) => ({ own: Object.assign(new Job(), { sent }) }), undefined],
+  ['a state that is a number', () => 1, undefined],
+  ['a frozen form', (sent) => ({ own: Object.freeze(sent) }), undefined],
+])('the place of a payload that is also in %s', (_, stateOf, expected) => {
+  const sent = { n: 1 };
+  const sample = new MessageSample();
+  expect([sample.inspect({ sent }, stateOf(sent), copier()), sample.shared]).toEqual([Boolean(expected), expected]);
+});
+
+test('a payload that the sender stores later is found, and an instance is told apart', () => {
+  const job = new Job();
+  const sample = new MessageSample();
+  const found = [sample.inspect({ job }, {}, copier()), sample.inspect({}, { job }, copier())];
+  expect([found, sample.isInstance, sample.isDue(1)]).toEqual([[false, true], true, false]);
+});
+
+test.each([
+  ['an array', () => [1, 2], (value) => value.push(3)],
+  ['a record', () => ({ a: 1 }), (value) => (value.b = 2)],
+  ['a Map', () => new Map([['a', 1]]), (value) => value.set('b', 2)],
+  ['a Set', () => new Set([1]), (value) => value.add(2)],
+  ['an instance', () => new Job(), (value) => delete value.list],
+])('the contents of %s can be restored, or given to a new object', (_, create, change) => {
+  const value = create();
+  const contents = contentsOf(value);
+  change(value);
+  expect(hasContents(value, contents)).toBe(false);
+  for (const target of [blankLike(value), value]) {
+    setContents(target, contents);
+    expect([target, hasContents(target, contents)]).toStrictEqual([create(), true]);
+  }
+});
+
+test('a getter is neither called nor lost, and neither is a hidden field', () => {
+  let calls = 0;
+  const value = Object.defineProperties({ n: 1 }, { lazy: { get: () => ++calls, enumerable: true }, id: { value: 7 } });
+  const copy = blankLike(value);
+  setContents(copy, contentsOf(value));
+  expect([calls, copy.n, copy.id, copy.lazy]).toEqual([0, 1, 7, 1]);
+});
+
+test.each([
+  ['state', (shared) => shared],
+  ['state.a.b', (shared) => ({ n: 1, a: { b: shared } })],
+  ['state.list[]', (shared) => ({ list: [1, shared] })],
+])('the warning about a shared object names its place, %s', (path, stateOf) => {
+  const shared = { count: 0 };
+  const world = newWorld();
+  const actor = { role: 'holder', init: () => stateOf(shared), start: () => void shared.count++ };
+  for (const id of ['a', 'b']) world.node(id, { actor });
+  drive(world, 1);
+  expect(world.guards.warnings().map(({ subject }) => subject)).toEqual([`holder: ${path}`]);
+});
