@@ -107,3 +107,16 @@ test('a check has the host’s process, and its output is attributed to the chec
   const { output } = await play(() => sleep(1), { checks: () => [always('host', check)] });
   expect([[...seen], output.lines]).toMatchObject([[pid, 'checked'], [{ node: '(checks)', text: 'from a check' }]]);
 });
+
+test('a check’s timers fire in the order of their times, before the first event at that time', async () => {
+  const fired = [];
+  let isSet = false;
+  const check = () => {
+    if (isSet) return true;
+    const cancelled = setTimeout(() => fired.push('cancelled'), 9);
+    for (const delay of [10, 5, 11]) setTimeout(() => fired.push(delay) && clearTimeout(cancelled), delay);
+    return (isSet = true);
+  };
+  await play(() => sleep(10).then(() => fired.push('node')), { checks: () => [always('timers', check)] });
+  expect(fired).toEqual([5, 10, 'node', 11]);
+});

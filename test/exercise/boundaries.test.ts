@@ -103,6 +103,7 @@ describe('tasks', () => {
   test.each([
     [true, [1, 2, 3], NONE],
     [true, [1, 3, 2], /^out of order: task\(2\) starts after task\(3\)/],
+    [true, [2, 1, 3], /^out of order: task\(1\) starts after task\(2\)/],
     [false, [3, 2, 1], NONE],
   ])('with inOrder: %s, tasks start after %j ms', async (inOrder, delays, expected) => {
     const use = (task, { id }) => sleep(delays[id - 1]).then(() => task(id));
@@ -136,6 +137,7 @@ describe('a cache', () => {
     ['a write whose reply came last', 1, [set(0), set(5), get(30)], slow({ reply: 20 }), /^stale read/],
     ['the value of another key', 1, [set(0, 'b'), get(9)], {}, /^unknown value/],
     ['a value that was loaded for another key', 'initial', [{ ...load, key: 'b' }, set(1), get(9)], {}, /^unknown/],
+    ['a write that is not applied yet', 1, [set(0), set(5), get(9)], slow({ wait: 20 }), NONE],
     ['an invented value', 'x', [get(9)], {}, /^unknown value/],
     ['a miss', null, [set(0), get(9)], {}, NONE],
   ])('returns %s', async (_, value, calls, choices, expected) => {
@@ -269,4 +271,20 @@ describe('recovery', () => {
   ])('of a class that %s', async (_, after, expected) => {
     expect(await recoveryOf(after)).toMatch(expected);
   });
+});
+
+test.each([
+  [{ atOnce: 2 }, [0], 'at most 1 ran at once'],
+  [{ rateLimit: { limit: 2, window: '1s' } }, [0, 1], '2 starts'],
+  [{ onceFor: 'use' }, [0, 1], 'task ran for 2 calls'],
+  [{ onceFor: 'use', inOrder: true }, [0, 1], 'task ran for 2 calls, 2 tasks started in order'],
+  [{ onceFor: 'use', inOrder: true }, [0], 'task ran for 1 call'],
+  [{ avoided: { within: '10ms' } }, [0, 5], ''],
+  [{ avoided: { within: '10ms' } }, [0, 50, 60], '2 calls while a backend had to be avoided'],
+])('the guarantees %j hold only for what the calls at %j have shown: “%s”', async (options, times, expected) => {
+  const use = (task, { id }) => (options.avoided ? undefined : task(id));
+  const scenario = exerciseOf((t) => ({ idle() {}, ...withTask(options, use)(t) }));
+  const { verdicts } = await play(scenario, { ...callsAt(times), 'outage of task': { down: true, at: 1 } });
+  const own = verdicts.filter(({ check }) => /task|backend/.test(check));
+  expect(own.map(({ message }) => message).join(', ')).toBe(expected);
 });

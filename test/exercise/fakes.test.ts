@@ -100,6 +100,11 @@ test.each([
   expect(lines.filter((line) => line.includes('cancelled'))).toEqual(expected === undefined ? [] : [expected]);
 });
 
+test('a call has one signal, however often it reads it', async () => {
+  const { operations } = await using((_, call) => new Set([call.signal, call.signal]).size);
+  expect(operations[0].output).toBe(1);
+});
+
 test('a signal that an action reads after an await is cancelled from then on', async () => {
   const use = (task, call) => task('x').then(() => call.signal.aborted);
   const { lines } = await using(use, { 'call 1': { action: 'use', cancel: 5 }, 'task(x) #1': { wait: 10 } });

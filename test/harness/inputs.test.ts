@@ -22,7 +22,7 @@ const fileOf = (name, text) => join(newFolder({ [name]: text }), name);
 const nested = (depth) => `${'['.repeat(depth)}null${']'.repeat(depth)}`;
 
 test.each([
-  ['a missing file', (folder) => readText(join(folder, 'none'), 'input'), /no such file/],
+  ['a missing file', (folder) => readText(join(folder, 'none'), 'input'), /\(no such file\)/],
   ['a folder as a file', (folder) => readText(folder, 'input'), /it is a folder/],
   ['a file as a folder', (folder) => readText(join(folder, 'file/x'), 'input'), /a part of the path is a file/],
   ['an output below a file', (folder) => writeAtomically(join(folder, 'file/x'), ''), /a part of the path is a file/],

@@ -71,6 +71,17 @@ describe('a fault is stated by its step', () => {
     expect([fault.node, fault.after, fault.for]).toEqual([node, after, ms(10)]);
   });
 
+  test('without its small delay, unless the form is exact or names a cause', () => {
+    const trial = trialOf(crashAt('a', storing(5) + 90));
+    const delays = ['exact', 'cause', 'role', 'first'].map((form) => stated(trial, form)[0].after.delay);
+    expect(delays).toEqual([90, 90, undefined, undefined]);
+  });
+
+  test('of a node that is alone in its role, which keeps its name', () => {
+    const [fault] = stated(trialOf(crashAt('c', sending(3) + 1)), 'role');
+    expect([fault.node, fault.after.node]).toEqual(['c', 'c']);
+  });
+
   test('of a peer, whose only node is named', () => {
     const [fault] = stated(trialOf(crashAt('a', sending(3) + 1)), 'role');
     expect([fault.node, fault.after]).toEqual(['$peer', { node: 'c', sends: 'put', nth: 3 }]);
@@ -159,6 +170,22 @@ describe('the timing of a fault', () => {
       runs,
     ]);
   });
+});
+
+test.each([
+  ['the seed', () => ({ seed: '2' }), true],
+  ['the end of the workload, before the step', () => ({ limited: { before: ms(200) } }), true],
+  ['the end of the workload, after the step', () => ({ limited: { before: ms(900) } }), false],
+  ['the length of an earlier fault', ([a, b, c]) => ({ faults: [{ ...a, for: ms(5) }, b, c] }), true],
+  ['the start of an earlier fault', ([a, b, c]) => ({ faults: [{ ...a, at: ms(20) }, b, c] }), true],
+  ['the end of an earlier fault to never', ([a, b, c]) => ({ faults: [{ ...a, for: undefined }, b, c] }), true],
+  ['a later fault', ([a, b]) => ({ faults: [a, b] }), false],
+])('runs are spent on moving a fault only if its step can have shifted: a change of %s', (_, change, spends) => {
+  const other = (id, at) => pause({ id, node: 'b', at, for: ms(10) });
+  const trial = trialOf(other('A', ms(10)), crashAt('a', storing(3) + 1), other('C', ms(800)));
+  const oracle = new Oracle(new TrialRuns(scenarioWith()), { property, budget: 20 });
+  new Reanchoring(oracle, trial).retry(trial, { ...trial, ...change(trial.faults) }, ['exact']);
+  expect(oracle.runs > 0).toBe(spends);
 });
 
 describe('a lossy network', () => {

@@ -1,9 +1,11 @@
 /** Shrinking removes single operations from every kind of client. */
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { shrunkFinding } from '../../bench/steps/runs.ts';
 import { client, closedLoop, openLoop } from '../../models/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import * as orrery from '../../sim/index.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
 const {
   always,
@@ -74,32 +76,12 @@ const asyncLoop = (world) =>
   });
 
 /** Each request has its own timer, and nothing handles the failure of one that shrinking has removed. */
-const withoutCatch = (wrap) => (world) =>
-  asyncNodes(world, 'client', ['c'], (node) => {
-    const add = (n) => node.operation({ f: 'add', key: '', input: n }, () => node.call('store', 'add', { n }));
-    wrap(node, add);
-  });
-
-const timers = (start) => {
-  for (let n = 0; n < 40; n++) setTimeout(start, 20 * (n + 1), n);
-};
-
-const inTimers = withoutCatch((_node, add) => timers(add));
-
-const inHandler = withoutCatch((node, add) => {
-  node.listen({ add });
-  timers((n) => node.send('c', 'add', n));
-});
-
-const inRethrow = withoutCatch((_node, add) =>
-  timers((n) =>
-    add(n).catch((error) =>
-      process.nextTick(() => {
-        throw error;
-      }),
-    ),
-  ),
-);
+const WITHOUT_CATCH = `export default (node) => {
+  const add = (n) => node.operation({ f: 'add', key: '', input: n }, () => node.call('store', 'add', { n }));
+  for (let n = 0; n < 40; n++) setTimeout(add, 20 * (n + 1), n);
+};`;
+const main = join(temporaryFolders('operations')({ 'client.js': WITHOUT_CATCH }), 'client.js');
+const withoutCatch = (fields) => (world) => asyncNodes(world, 'client', ['c'], { main, ...fields });
 
 describe('a workload shrinks to the operations that its failure needs', () => {
   test.each([
@@ -107,9 +89,8 @@ describe('a workload shrinks to the operations that its failure needs', () => {
     ['a closed loop', libraryClient(closedLoop({ users: 3, think: '50ms' }))],
     ['an actor’s own loop', ownLoop],
     ['an async node', asyncLoop],
-    ['an async node without a catch', inTimers],
-    ['a handler without a catch', inHandler],
-    ['an async node that throws the failure again', inRethrow],
+    ['an async node without a catch', withoutCatch({})],
+    ['a browser without a catch', withoutCatch({ browser: true })],
   ])('of %s', (_kind, addClient) =>
     inOwnTurn(() => {
       const scenario = needingTwo(addClient);

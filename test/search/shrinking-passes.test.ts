@@ -1,7 +1,7 @@
 /** Each pass of the shrinker, against a failure whose condition is a plain function of the trial. */
 import { describe, expect, test } from '@jest/globals';
 import { clockDrift, clockOffset, correlated, crash, destroy, kill, loss, pause } from '../../sim/index.ts';
-import { ms, s, schedule } from '../../sim/index.ts';
+import { ms, s } from '../../sim/index.ts';
 import { extendedBy } from '../../sim/base/run-seed.ts';
 import { FaultBounds } from '../../sim/search/shrinking/fault-bounds.ts';
 import { leastTiming, timingNeeds } from '../../sim/search/shrinking/least-timing.ts';
@@ -10,35 +10,14 @@ import { softenFaults } from '../../sim/search/shrinking/mildest.ts';
 import { shrinkChoices } from '../../sim/search/shrinking/minimise-choices.ts';
 import { roundTimes, shortenFaults, weakenFaults } from '../../sim/search/shrinking/minimise-faults.ts';
 import { dropExtension, dropSequences, flattenNoise, removeNodes } from '../../sim/search/shrinking/minimise-world.ts';
-import { necessityOf } from '../../sim/search/shrinking/necessity.ts';
+import { isSafetyFailure, necessityOf } from '../../sim/search/shrinking/necessity.ts';
 import { findFaultless, tryOtherSeeds } from '../../sim/search/shrinking/other-seeds.ts';
 import { ShrinkState } from '../../sim/search/shrinking/shrink-state.ts';
 import { StepNames } from '../../sim/search/shrinking/step-names.ts';
 import { removeUnnecessaryFaults } from '../../sim/search/shrinking/unnecessary-faults.ts';
 import { Oracle } from '../../sim/search/trials/oracle.ts';
+import { always, down, endOf, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
 import { pair } from './toy-designs.ts';
-
-const property = 'check';
-const always = () => true;
-const trialOf = (faults, fields) => ({ seed: 'seed', params: { nodes: 6 }, faults: schedule(faults), ...fields });
-const down = (n, at = s(n), length = s(1)) => crash({ node: `n${n}`, at, for: length });
-const nodesOf = ({ faults }) => faults.map(({ node }) => node.slice(1)).join('');
-const needs = (digits) => (trial) => [...digits].every((digit) => nodesOf(trial).includes(digit));
-const endOf = (fault) => fault.at + (fault.for ?? Infinity);
-
-/** Stands in for the runs of a scenario. `fails` returns a boolean, or the status of the check. */
-function runsWhere(fails) {
-  const runs = { scenario: pair, count: 0, limit: Infinity, tried: [], repeats: always, checkLimit() {} };
-  runs.of = runs.confirmed = (trial) => {
-    const answer = fails(trial);
-    const status = typeof answer === 'string' ? answer : answer ? 'violated' : 'held';
-    runs.count++;
-    runs.tried.push(trial);
-    const verdicts = [{ check: property, id: property, kind: 'always', status }];
-    return { result: { status, verdicts, operations: [], faults: [], engine: { events: 1 } } };
-  };
-  return runs;
-}
 
 /** Applies a pass, and returns the trial that it keeps, with all that it has tried. */
 function after(pass, trial, fails, { reanchoring, fixed } = {}) {
@@ -228,6 +207,18 @@ describe('other seeds', () => {
     expect(nodesOf(after(tryOtherSeeds, trial, lucky(needed)))).toBe(expected);
   });
 
+  test.each([
+    [true, [0.5]],
+    [false, [0.01, undefined, undefined]],
+  ])('may make a rare loss likely to remove other faults: %s', (mayRaiseProbabilities, expected) => {
+    const rare = loss({ from: 'n1', to: 'n2', probability: 0.01, at: 0, for: s(9) });
+    const fails = ({ faults }) => faults.length === 3 || faults.some(({ probability }) => probability >= 0.5);
+    const pass = (m) => tryOtherSeeds(m, { mayRaiseProbabilities, few: 1 });
+    expect(after(pass, trialOf([rare, down(1), down(2)]), fails).faults.map((one) => one.probability)).toEqual(
+      expected,
+    );
+  });
+
   const space = { options: { seed: '1' }, safetyOnly: false, decided: (run) => run };
   /** Without faults, every `period`th seed fails. With them, the first seed does, and the others if `isCause`. */
   function faultless(period, isCause, { budget = 50, stop = () => false, faults = [down(1)] } = {}) {
@@ -270,6 +261,17 @@ describe('the necessity table', () => {
     ['a stopped search', [always, trialOf(two), always], ['not tested', 'not tested']],
   ])('of %s', (_, args, expected) => {
     expect(tableOf(...args)).toEqual(expected);
+  });
+
+  test('ignores the time of healing only for the check of a safety property', () => {
+    const verdicts = ['always', 'eventually'].map((kind) => ({ check: kind, id: kind, kind }));
+    expect(['always', 'eventually'].map((name) => isSafetyFailure({ verdicts }, name))).toEqual([true, false]);
+  });
+
+  test('keeps a fault if the run without it does not repeat', () => {
+    const runs = Object.assign(runsWhere(needs('2')), { repeats: () => false });
+    const { minimised } = removeUnnecessaryFaults(runs, { trial: trialOf(two), steps: {} }, { property }, () => false);
+    expect(nodesOf(minimised.trial)).toBe('12');
   });
 
   test('removes the unnecessary faults, counts those steps, and keeps the reason why shrinking has ended', () => {

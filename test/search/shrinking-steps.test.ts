@@ -33,8 +33,8 @@ describe('removeChunks', () => {
     ));
 
   test('removes an item that only an earlier, unnecessary one needs', () => {
-    const fails = (rest) => rest.includes(1) && (!rest.includes(0) || rest.includes(2));
-    expect(reduce(upTo(3), fails).kept).toEqual([1]);
+    const fails = (rest) => rest.includes(0) && rest.includes(2) && (!rest.includes(1) || rest.includes(3));
+    expect(reduce(upTo(4), fails).kept).toEqual([0, 2]);
   });
 
   test('finds one item among many in a logarithmic number of tries', () => {

@@ -283,3 +283,46 @@ test.each([
   const { operations } = await play(main, { ids, faults, options: { hosts: { gone: false } } });
   expect(operations[0].outcome).toBe(outcome);
 });
+
+test('the class WebSocket and a response look as they do in Node', async () => {
+  const client = async (note) => {
+    const socket = await opened();
+    socket.onmessage = 'no function';
+    note([WebSocket.name, Object.keys(WebSocket), socket.protocol, socket.onmessage, String(socket)]);
+    const { headers } = await fetch('http://server');
+    note(['set', 'append', 'delete'].map((method) => thrownBy(() => headers[method]('a', 'b'))));
+  };
+  expect(await between(() => ({ websocket: ignore, fetch: () => new Response() }), client)).toEqual([
+    ['WebSocket', ['CONNECTING', 'OPEN', 'CLOSING', 'CLOSED'], '', null, '[object WebSocket]'],
+    Array(3).fill('TypeError'),
+  ]);
+});
+
+test('a host with a port has its own node, also for the default ports', async () => {
+  const hosts = { 'x.test': 'a', 'x.test:443': 'b', 'x.test:81': 'c' };
+  const main = async (node, note) => {
+    node.serve({ fetch: () => new Response(node.id) });
+    if (node.id !== 'a') return;
+    for (const url of ['http://x.test', 'https://x.test', 'https://x.test:81']) note(await (await fetch(url)).text());
+  };
+  expect(await notesOf(main, { ids: ['a', 'b', 'c'], options: { hosts } })).toEqual(['a', 'b', 'c']);
+});
+
+test.each([
+  [{ keepAlive: '0s' }, /keepAlive/],
+  [{ giveUpAfter: '0s' }, /giveUpAfter/],
+  [{ hosts: 'server' }, /asyncNodes\.hosts/],
+  [{ hosts: ['server'] }, /asyncNodes\.hosts/],
+])('the option %j is rejected', (options, message) => expect(play(ignore, { options })).rejects.toThrow(message));
+
+test('a cleared object store stays empty after a crash', async () => {
+  const page = `
+    const db = await openDatabase();
+    const write = (work) => ((own) => (work(own.objectStore('s')), outcome(own)))(db.transaction('s', 'readwrite'));
+    if (now() < 1000) await write((store) => store.put(1, 'old')).then(() => write((store) => [store.clear(), store.put(2, 'new')]));
+    note(await result(db.transaction('s').objectStore('s').getAllKeys()));`;
+  expect(await tabs.notesOf(page, { faults: [kill({ node: 'a', at: '1s', for: '100ms' })] })).toEqual([
+    ['new'],
+    ['new'],
+  ]);
+});
