@@ -1,5 +1,5 @@
 /** The event classes of a browser that Node 20 lacks, its handler properties, and its reports of uncaught errors. */
-import { isRemovedOperation, unhandled } from '../async/errors.ts';
+import { unhandled } from '../async/errors.ts';
 import type { NodeLoop } from '../async/node-loop.ts';
 import { ConfigError } from '../base/errors.ts';
 import { isProgrammingError } from '../base/programming-error.ts';
@@ -58,8 +58,7 @@ export async function runPage(loop: NodeLoop, start: () => unknown): Promise<voi
 /** A tab survives any other uncaught error, so only a programming error fails the run. A listener of the window can cancel the report. */
 export function reportErrors(loop: NodeLoop, window: object, events: EventTarget, classes: EventClasses): void {
   const report = (error: unknown, failure: unknown): void => {
-    if (isProgrammingError(error) || error instanceof ConfigError || isRemovedOperation(error))
-      return loop.fail(failure);
+    if (isProgrammingError(error) || error instanceof ConfigError) return loop.fail(failure);
     const site = error instanceof Error ? error : undefined;
     loop.warn('an uncaught error', `the page does not catch ${String(error)}. It continues, as in a browser`, site);
   };

@@ -1,7 +1,7 @@
 /** The arguments that the API of a node rejects, and the code that may no longer use it. */
 import { expect, test } from '@jest/globals';
-import { always, crash, reject } from '../../sim/index.ts';
-import { notesOf, now, play, sleep } from './play.ts';
+import { always, crash, inOwnTurn, reject, run } from '../../sim/index.ts';
+import { notesOf, now, play, scenarioOf, sleep } from './play.ts';
 
 const ids = ['a', 'b'];
 const ignore = () => {};
@@ -119,4 +119,25 @@ test('a check’s timers fire in the order of their times, before the first even
   };
   await play(() => sleep(10).then(() => fired.push('node')), { checks: () => [always('timers', check)] });
   expect(fired).toEqual([5, 10, 'node', 11]);
+});
+
+test('a cyclic message with a function is copied, with a warning', async () => {
+  const body = { callback: ignore };
+  const { actorWarnings } = await play((node) => node.send('a', 'm', Object.assign(body, { self: body })));
+  expect(actorWarnings).toHaveLength(1);
+});
+
+test('a node’s own handler gets the message health from an async node', async () => {
+  const main = async (node, note) => {
+    node.listen((message) => `own ${message}`);
+    note(await node.call('a', 'health'));
+  };
+  expect(await notesOf(main)).toEqual(['own health']);
+});
+
+test('shrinking withholds neither essential operations nor background jobs', async () => {
+  const main = (node) =>
+    Promise.allSettled(['essential', 'background', 'longPoll'].map((f) => node.operation({ f, [f]: true }, ignore)));
+  const { operations } = await inOwnTurn(() => run(scenarioOf(main), { operations: { only: { a: [] } } }));
+  expect(operations.map(({ f }) => f)).toEqual(['essential', 'background']);
 });

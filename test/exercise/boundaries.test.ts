@@ -240,8 +240,8 @@ test.each([
 
 describe('recovery', () => {
   /** `after` replaces the main action once `damage` has been called. It gets the number of its earlier calls. */
-  async function recoveryOf(after) {
-    const setUp = (t, _, task = t.fake('task')) => {
+  async function recoveryOf(after, options) {
+    const setUp = (t, _, task = t.fake('task', options)) => {
       let calls;
       return {
         use: (call) => (calls === undefined ? task() : after(task, call, calls++)),
@@ -271,6 +271,13 @@ describe('recovery', () => {
   ])('of a class that %s', async (_, after, expected) => {
     expect(await recoveryOf(after)).toMatch(expected);
   });
+
+  test.each([
+    [{ atOnce: 10 }, /of 20 simultaneous/],
+    [{ atOnce: 10, perKey: true }, /of 8 simultaneous/],
+  ])('with the limit %j is tested with a burst that can reach it', async (options, expected) => {
+    expect(await recoveryOf((task) => task(), options)).toMatch(expected);
+  });
 });
 
 test.each([
@@ -287,4 +294,11 @@ test.each([
   const { verdicts } = await play(scenario, { ...callsAt(times), 'outage of task': { down: true, at: 1 } });
   const own = verdicts.filter(({ check }) => /task|backend/.test(check));
   expect(own.map(({ message }) => message).join(', ')).toBe(expected);
+});
+
+test.each([
+  [() => void Promise.reject(new Error('lost')), /^unhandled rejection: a promise rejects with Error: lost/],
+  [() => void setTimeout(() => new URL('x'), 1), /^uncaught exception: a callback throws TypeError/],
+])('an unhandled error is reported with its origin: %#', async (use, expected) => {
+  expect(await violationsOf(() => ({ use }), [0])).toMatch(expected);
 });

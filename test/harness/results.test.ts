@@ -2,12 +2,14 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { DivergenceWatch } from '../../harness/search/divergence-watch.ts';
 import { planInProcess, searchInProcess } from '../../harness/search/in-process.ts';
 import { ResultFiles, runCommand } from '../../harness/search/result-files.ts';
 import { MAX_WARNINGS, RunObserver } from '../../harness/search/run-observer.ts';
 import { mergeSearchFiles, movedSearchFile, parseSearchFile, withRepros } from '../../harness/search/search-file.ts';
 import { entryOf, searchFileOf, withReportRuns } from '../../harness/search/search-results.ts';
 import { joinedRecords } from '../../harness/search/shard-record.ts';
+import { defineActor, profileNamed, SearchSpace } from '../../sim/index.ts';
 import { beforeFirst } from '../support/before-first.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
@@ -106,7 +108,8 @@ test('merged shards add up, and keep their record only if both have one', () => 
 });
 
 test('merged records keep the code that knows its baseline', () => {
-  const [full, partial] = [{ baseline: {} }, { engine: 'e' }];
+  const full = { baseline: {} };
+  const partial = { engine: 'e' };
   const pairs = [[full, partial], [partial, full], [partial], [undefined, partial]];
   const codes = pairs.map(([a, b]) => joinedRecords({ ...RECORD, code: a }, { ...RECORD, code: b }).code);
   expect(codes).toEqual([full, full, partial, partial]);
@@ -192,4 +195,21 @@ test('the runs of a task report a bounded number of different warnings', () => {
   expect(observer.observed).toStrictEqual({});
   for (let i = 0; i < 50; i++) observer.warn({ message: `warning ${i >> 1}` });
   expect(new Set(observer.observed.warnings.map(({ message }) => message)).size).toBe(MAX_WARNINGS);
+});
+
+test.each([
+  [{}, 1],
+  [{ hasPrograms: true }, 0],
+])('with %j, the field in which two runs differ is named %i times', (setting, count) => {
+  let boots = 0;
+  const actor = defineActor({ role: 'counter', init: () => ({ boot: boots++ }) });
+  const leaking = {
+    ...toyScenario,
+    build: (context) => (context.world.node('x', { actor }), toyScenario.build(context)),
+  };
+  const space = new SearchSpace(leaking, { seed: '1', profile: profileNamed('mixed'), params: { gap: '1s' } });
+  const warnings = [];
+  const watch = new DivergenceWatch(({ message }) => warnings.push(message), setting);
+  for (const seed of 'ab') watch.warnOfField(space, { seed, params: { gap: 1e6 }, faults: [] });
+  expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/seed a differ: .*boot/)));
 });

@@ -78,7 +78,8 @@ const asyncLoop = (world) =>
 /** Each request has its own timer, and nothing handles the failure of one that shrinking has removed. */
 const WITHOUT_CATCH = `export default (node) => {
   const add = (n) => node.operation({ f: 'add', key: '', input: n }, () => node.call('store', 'add', { n }));
-  for (let n = 0; n < 40; n++) setTimeout(add, 20 * (n + 1), n);
+  const later = (n) => new Promise((resolve) => setTimeout(resolve, 20 * (n + 1), n)).then(add);
+  return Promise.all(Array.from({ length: 40 }, (_, n) => later(n)));
 };`;
 const main = join(temporaryFolders('operations')({ 'client.js': WITHOUT_CATCH }), 'client.js');
 const withoutCatch = (fields) => (world) => asyncNodes(world, 'client', ['c'], { main, ...fields });
