@@ -1,4 +1,5 @@
 /** The arguments that the API of a node rejects, and the code that may no longer use it. */
+import { Resolver } from 'node:dns';
 import { expect, test } from '@jest/globals';
 import { always, crash, inOwnTurn, reject, run } from '../../sim/index.ts';
 import { notesOf, now, play, scenarioOf, sleep } from './play.ts';
@@ -140,4 +141,17 @@ test('shrinking withholds neither essential operations nor background jobs', asy
     Promise.allSettled(['essential', 'background', 'longPoll'].map((f) => node.operation({ f, [f]: true }, ignore)));
   const { operations } = await inOwnTurn(() => run(scenarioOf(main), { operations: { only: { a: [] } } }));
   expect(operations.map(({ f }) => f)).toEqual(['essential', 'background']);
+});
+
+test('an operation that shrinking has kept waits for its original time', async () => {
+  const main = async (node) => {
+    for (const input of [0, 1, 2]) await node.operation({ f: 'add', input }, () => sleep(100)).catch(ignore);
+  };
+  const only = { a: [{ n: 1, at: 100_000 }] };
+  const { operations } = await inOwnTurn(() => run(scenarioOf(main), { operations: { only } }));
+  expect(operations).toMatchObject([{ input: 1, invokedAt: 100_000 }]);
+});
+
+test('a handle of the host that no replaced function has refused fails the run at the end of its turn', async () => {
+  expect((await play(() => void new Resolver())).error).toMatch(/api-rules\.test\.ts:\d+.* is real I\/O/);
 });

@@ -207,3 +207,12 @@ test('refresh restarts a pending or a fired timer, but not a cleared one', () =>
   };
   expect(firings(set)).toEqual([150, 300]);
 });
+
+test('the number of a timer that has fired clears it again after a refresh', () => {
+  const set = (note) => {
+    const timer = setTimeout(note, 10);
+    const id = Number(timer);
+    setTimeout(() => (timer.refresh(), clearTimeout(id)), 20);
+  };
+  expect(firings(set)).toEqual([10]);
+});
