@@ -123,6 +123,14 @@ describe('a cache', () => {
       get: ({ key }) => key && value,
     });
   const load = { action: 'load' };
+
+  test('that holds says how many reads it has checked', async () => {
+    const scenario = exerciseOf((t) => ({ idle() {}, ...returning(1, { writes: 'set', ttl: '1s' })(t) }));
+    const { verdicts } = await play(scenario, callsAt([set(0), get(5), get(9)]));
+    const messages = verdicts.flatMap(({ check, message }) => (check.startsWith('no get') ? message : []));
+    expect(messages).toEqual(['2 reads', '2 reads']);
+  });
+
   const slow = (choice) => ({ 'db.set(a, 1) #1': choice });
 
   test.each([

@@ -6,11 +6,13 @@ import { TextDecoding } from '../../harness/host/decode.ts';
 import { messageOf } from '../../harness/host/error-location.ts';
 import { checkWritable, parseJson, readText, writeAtomically } from '../../harness/host/files.ts';
 import { checkOptionLimit } from '../../harness/host/option-limits.ts';
+import { inPackage, scenarioFile } from '../../harness/host/package-paths.ts';
 import { minimiseRunsFrom, parseWindow, requireInteger, seedFrom, timeFrom } from '../../harness/host/parse-values.ts';
 import { acceptsCallback } from '../../harness/load/accepted-callbacks.ts';
 import { findKnownFile } from '../../harness/load/known-path.ts';
 import { isComposeFile, isDesign } from '../../harness/load/loaded-scenario.ts';
 import { readRepro, reproPath } from '../../harness/load/read-repro.ts';
+import { sourceFor } from '../../harness/load/source-fields.ts';
 import { changedUses, conflictingUses } from '../../harness/load/uses.ts';
 import { projectSources } from '../../harness/pages/project-sources.ts';
 import { ConfigError, reproOf, run } from '../../sim/index.ts';
@@ -155,4 +157,18 @@ test.each(['.git/HEAD', 'package.json'])('a report shows only the code of the pr
     expect(shown).toEqual(['test/one.ts', 'src/a.mjs'].map((name) => ({ name, text: 'code' })));
   }
   expect(projectSources({})).toBeUndefined();
+});
+
+test('a bundled scenario is defined in the file with the longest part of its name', () => {
+  expect(scenarioFile('wal-ack-before-fsync')).toBe(inPackage('scenarios/wal.ts'));
+  expect(() => scenarioFile('unknown')).toThrow(/no file/);
+});
+
+test('a stored file names its source from its own folder, with only the fields that are known', () => {
+  const sources = [{}, { file: 'a.ts' }, { file: 'a.ts', given: './a.ts', code: 'digest' }];
+  expect(sources.map((one) => sourceFor(one, 'out'))).toStrictEqual([
+    {},
+    { file: '../a.ts' },
+    { file: '../a.ts', given: './a.ts', code: 'digest' },
+  ]);
 });

@@ -95,3 +95,9 @@ test('the index of a suite lists the other reports in its folder', () => {
   writeSuite(newFolder({ 'old.html': '', 'old.md': '', 'index.html': '' }), [], (_, page) => pages.push(page));
   expect(pages.map((page) => ['old.html', 'old.md'].map((name) => page.includes(name)))).toEqual([[true, false]]);
 });
+
+test('a report carries the scenario’s script only if it has one @slow', () => {
+  const result = run(scenario, HOLDS);
+  const [without, included] = [undefined, 'script'].map((pageScript) => write(result, {}, { scenario, pageScript }));
+  expect(included['r.html'].length).toBeGreaterThan(without['r.html'].length + 10_000);
+});

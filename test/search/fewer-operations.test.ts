@@ -96,7 +96,8 @@ describe('a workload shrinks to the operations that its failure needs', () => {
     inOwnTurn(() => {
       const scenario = needingTwo(addClient);
       expect(run(scenario, { seed: '1' }).operations.length).toBeGreaterThan(30);
-      const { result } = minimise(scenario, { seed: '1', params: {}, faults: [] }, { property: 'not both' });
+      const { result, runs } = minimise(scenario, { seed: '1', params: {}, faults: [] }, { property: 'not both' });
+      expect(runs).toBeLessThanOrEqual(25);
       expect(result.operations.map(({ input }) => input)).toEqual([7, 23]);
       const repro = parseRepro(JSON.parse(JSON.stringify(reproOf(result))));
       expect(repro.operations).toBe(2);

@@ -85,8 +85,9 @@ test.each([
 
 test.each([
   ['constant', (n) => ({ kind: 'constant', value: n })],
+  ['Erlang', (n) => ({ kind: 'erlang', mean: n, k: 1_000 })],
   ['uniform', (n) => ({ kind: 'uniform', min: n / 2, max: n })],
-])('a %s distribution is scaled until its longest time is below a millisecond', (_, of) => {
+])('the %s distribution is scaled until its longest time is below a millisecond', (_, of) => {
   expect([2_000, 1_996].map((n) => weakerDistribution(of(n), 0.5))).toEqual([of(1_000), undefined]);
 });
 
