@@ -1,9 +1,11 @@
 /** Shrinking removes single operations from every kind of client. */
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { shrunkFinding } from '../../bench/steps/runs.ts';
 import { client, closedLoop, openLoop } from '../../models/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import * as orrery from '../../sim/index.ts';
+import { temporaryFolders } from '../support/folders.ts';
 
 const {
   always,
@@ -73,17 +75,29 @@ const asyncLoop = (world) =>
     }
   });
 
+/** Each request has its own timer, and nothing handles the failure of one that shrinking has removed. */
+const WITHOUT_CATCH = `export default (node) => {
+  const add = (n) => node.operation({ f: 'add', key: '', input: n }, () => node.call('store', 'add', { n }));
+  const later = (n) => new Promise((resolve) => setTimeout(resolve, 20 * (n + 1), n)).then(add);
+  return Promise.all(Array.from({ length: 40 }, (_, n) => later(n)));
+};`;
+const main = join(temporaryFolders('operations')({ 'client.js': WITHOUT_CATCH }), 'client.js');
+const withoutCatch = (fields) => (world) => asyncNodes(world, 'client', ['c'], { main, ...fields });
+
 describe('a workload shrinks to the operations that its failure needs', () => {
   test.each([
     ['an open loop', libraryClient(openLoop({ rate: 50 }))],
     ['a closed loop', libraryClient(closedLoop({ users: 3, think: '50ms' }))],
     ['an actor’s own loop', ownLoop],
     ['an async node', asyncLoop],
+    ['an async node without a catch', withoutCatch({})],
+    ['a browser without a catch', withoutCatch({ browser: true })],
   ])('of %s', (_kind, addClient) =>
     inOwnTurn(() => {
       const scenario = needingTwo(addClient);
       expect(run(scenario, { seed: '1' }).operations.length).toBeGreaterThan(30);
-      const { result } = minimise(scenario, { seed: '1', params: {}, faults: [] }, { property: 'not both' });
+      const { result, runs } = minimise(scenario, { seed: '1', params: {}, faults: [] }, { property: 'not both' });
+      expect(runs).toBeLessThanOrEqual(25);
       expect(result.operations.map(({ input }) => input)).toEqual([7, 23]);
       const repro = parseRepro(JSON.parse(JSON.stringify(reproOf(result))));
       expect(repro.operations).toBe(2);
