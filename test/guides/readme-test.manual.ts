@@ -20,9 +20,10 @@ function runWith(elector) {
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(cwd, 'elector.js'), compiled(elector));
   const seeded = text
+    .replace('@jest/globals', 'node:test')
     .replace("'./elector'", "'./elector.js'")
     .replace('assertHolds(election)', "assertHolds(election, { seed: '1' })");
-  writeFileSync(join(cwd, 'election.test.js'), `import { test } from 'node:test';\n${compiled(seeded)}`);
+  writeFileSync(join(cwd, 'election.test.js'), compiled(seeded));
   return spawnSync(process.execPath, ['--test'], { cwd, encoding: 'utf8' });
 }
 
