@@ -29,7 +29,7 @@ test.each([
   [({ storage }) => storage.batch([{ type: 'delete', key: 1 }]), /key of storage\.batch\[0\]/],
   [(node) => node.send('a', 'm', { jobs: new Set([sleep(1)]) }), /the field jobs\[…\] of the message m is a promise/],
   [(node) => node.send('a', 'm', new Map([['k', [sleep(1)]]])), /the field get\(k\)\[0\] of the message m/],
-  [() => process.kill(1), /a signal to another process/],
+  [() => process.kill(0, 0), /a signal to another process/],
 ])('the mistake %# fails the run with %s, even if the node catches it', async (act, message) => {
   const result = await play((node) => caught(() => act(node)), { around }).catch((error) => ({ error: String(error) }));
   expect(result.error).toMatch(message);
