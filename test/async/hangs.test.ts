@@ -87,6 +87,20 @@ describe('an operation that never ends', () => {
     expect((await decide(main, setting)).status).toBe('violated');
   });
 
+  test.each([
+    ['its own node has short timers', busy(client(forever))],
+    ['its own node has an older timer', (node) => (sleep(60_000), client(forever, { at: 4_000 })(node))],
+    [
+      'another node has a later timer',
+      (node) =>
+        client(forever, { at: 4_000 })(node)
+          .then(() => sleep(4_500))
+          .then(() => sleep(60_000)),
+    ],
+  ])('is a warning although %s', async (_, main) => {
+    expect(outcomeOf(await play(main, { ids: ['a', 'b'] }))).toEqual([undefined, ['take']]);
+  });
+
   test('is a warning if one with another name is the finding', async () => {
     const main = (node) => ['get', 'get', 'put'].forEach((f) => node.operation({ f }, forever));
     expect(outcomeOf(await play(main, { checks: () => [] }))).toEqual(['violated', ['put']]);

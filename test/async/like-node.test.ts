@@ -1,6 +1,7 @@
 /** The same code gives the same result in a node and on the host, for the APIs that a run replaces. */
 import crypto from 'node:crypto';
 import { once } from 'node:events';
+import fs from 'node:fs';
 import { format, promisify } from 'node:util';
 import { createGunzip, createGzip, gunzip, gzip } from 'node:zlib';
 import { expect, test } from '@jest/globals';
@@ -44,6 +45,13 @@ const CASES = {
     clearTimeout(String(Number(setTimeout(note, 1, 'string'))));
     const id = Number(setInterval(() => (note('interval'), clearInterval(id)), 1));
   }),
+  'an interval that takes its number in its callback': noted((note) => {
+    const timer = setInterval(() => (note('interval'), clearInterval(Number(timer))), 1);
+  }),
+  'a format with a given date': () => new Intl.DateTimeFormat('en-US', { timeZone: 'UTC' }).format(0),
+  'a file that is opened for reading': () =>
+    [undefined, 'r', 0].map((flags) => fs.closeSync(fs.openSync(new URL(import.meta.url), flags))),
+  'a write to a standard descriptor': () => [1, 2].map((descriptor) => fs.writeSync(descriptor, '')),
   'a cleared timer that is refreshed': noted((note) => setTimeout(note, 1, 'fired').close().refresh()),
   'a refreshed timer fires once': noted((note) => setTimeout(note, 1, 'fired').refresh()),
   'a negative timeout of a signal': () => AbortSignal.timeout(-1),

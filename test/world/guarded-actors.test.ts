@@ -1,8 +1,9 @@
-/** The validation of an actor, and the search for operations that nothing has waited for. */
+/** The validation of an actor, and the search for shared payloads and for operations that nothing has waited for. */
 import { expect, test } from '@jest/globals';
 import { ConfigError } from '../../sim/index.ts';
 import { checkActor } from '../../sim/world/guards/check-actor.ts';
 import { ForgottenWaits } from '../../sim/world/guards/forgotten-waits.ts';
+import { newWorld } from '../support/bare-world.ts';
 
 const step = () => {};
 function* flow() {}
@@ -69,4 +70,42 @@ test.each([
   waits.add({ isNew: true }, 'ctx.sleep', first);
   waits.add({ isNew: true }, name, Object.assign(next(first), { hasReturned: true }));
   expect(waits.list().map(({ site }) => site !== undefined)).toEqual([false, isTraced]);
+});
+
+test('a loop of mistakes keeps a bounded number of operations and stack traces', () => {
+  const waits = new ForgottenWaits(2);
+  for (let i = 0; i < 1_000; i++) waits.add({ isNew: true }, 'ctx.sleep', running({ hasReturned: true }));
+  const traced = waits.list().map(({ site }) => site !== undefined);
+  expect([traced.length < 500, traced[0], traced.filter(Boolean).length < 50]).toEqual([true, true, true]);
+});
+
+test('a plain yield is reported for the operations of the actor only', () => {
+  const waits = new ForgottenWaits(0);
+  const op = { isNew: false };
+  waits.add(op, 'ctx.call', running());
+  for (const one of [{}, op]) waits.yieldedWithoutStar(one);
+  expect(waits.list().map(({ name }) => name)).toEqual(['ctx.call']);
+});
+
+const newGuard = () => newWorld().guards.of(actorOf());
+
+test('each message has its own samples, so a rare one among many others is inspected', () => {
+  const guard = newGuard();
+  const node = { state: { list: [] } };
+  for (const send of ['payload', 'reply']) {
+    for (let i = 0; i < 20; i++) guard[send](node, 'frequent', []);
+    guard[send](node, 'rare', node.state.list);
+  }
+  expect(guard.warnings().map(({ subject }) => subject)).toEqual(['r: payload of rare', 'r: reply to rare']);
+});
+
+test('the source of a flow’s shared reply is its last use of the state, from the second reply on', () => {
+  const guard = newGuard();
+  const node = { state: { list: [] } };
+  const sourceAfterReply = () => {
+    guard.stateRead();
+    guard.reply(node, 'get', node.state.list);
+    return guard.warnings()[0].source;
+  };
+  expect([sourceAfterReply(), sourceAfterReply()]).toEqual([undefined, expect.stringMatching(/^guarded-actors/)]);
 });

@@ -2,7 +2,7 @@
 import crypto from 'node:crypto';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
-import { forwardSavedFunctions } from '../../sim/world/host/forwarders.ts';
+import { forwarders, forwardSavedFunctions, ORIGINAL } from '../../sim/world/host/forwarders.ts';
 import { notesOf, now } from '../async/play.ts';
 
 forwardSavedFunctions();
@@ -38,4 +38,13 @@ test('outside a run, they are the host’s', async () => {
   ]).toEqual([true, Date, true]);
   expect(saved.random()).not.toBe(saved.random());
   expect(await new Promise((resolve) => saved.setTimeout(resolve, 1, 'fired'))).toBe('fired');
+});
+
+test('a second installation changes nothing, and a saved class can be extended', () => {
+  const current = () => [Date, Date.now, setTimeout, process.hrtime.bigint, crypto.randomUUID];
+  const before = current();
+  forwardSavedFunctions();
+  class Day extends saved.Date {}
+  expect([current(), new Day(0) instanceof Day, Day[ORIGINAL], Day.UTC(1970)]).toEqual([before, true, undefined, 0]);
+  expect([...forwarders().keys()]).toEqual(expect.arrayContaining(['Date', 'Date.now', 'node:timers.setTimeout']));
 });

@@ -1,0 +1,156 @@
+/** Objects that `init` returns for several nodes, and how the objects of actors are told apart. */
+import { runInNewContext } from 'node:vm';
+import { expect, test } from '@jest/globals';
+import { always, crash, defineScenario, holds, run } from '../../sim/index.ts';
+import { isEngineObject } from '../../sim/world/guards/engine-objects.ts';
+import { PayloadCopier } from '../../sim/world/guards/payload-copier.ts';
+import { hasPrivateFields, isInstance } from '../../sim/world/guards/user-objects.ts';
+import { drive, newWorld } from '../support/bare-world.ts';
+
+class Box {
+  constructor(inner) {
+    this.inner = inner;
+  }
+}
+class Secret {
+  #count = 0;
+  next() {
+    return ++this.#count;
+  }
+}
+
+/** Each step is a node's name and a function of its state. They run 10 ms apart. */
+function play(init, steps = [], faults = []) {
+  let seen;
+  const tick = (state, ctx) => {
+    const [id, act] = steps[Math.round((Date.now() - Date.UTC(2030, 0)) / 10) - 1] ?? [];
+    if (id === ctx.self.id) (seen ??= []).push(act(state));
+    ctx.setTimer('tick', '10ms');
+  };
+  const actor = { role: 'r', init, start: (_, ctx) => ctx.setTimer('tick', '10ms'), timers: { tick } };
+  const scenario = defineScenario({
+    name: 'sharing',
+    question: 'What do the nodes share?',
+    duration: '100ms',
+    recovery: false,
+    build: ({ world }) => ['a', 'b', 'c'].map((id) => world.node(id, { actor, bootTime: '10ms' })),
+    checks: () => [always('safe', () => true)],
+    expect: holds(),
+  });
+  const { actorWarnings = [] } = run(scenario, { faults });
+  const warnings = actorWarnings.map(
+    ({ subject, message }) => `${subject}${/not copied/.test(message) ? ' (not copied)' : ''}`,
+  );
+  return { seen, warnings };
+}
+const push = (value) => (state) => (state.list.push(value), state.list.join());
+
+test('each node continues from the first contents, and a later run starts from them too', () => {
+  const list = [0];
+  const steps = [
+    ['a', push(1)],
+    ['b', push(2)],
+    ['c', push(3)],
+    ['a', push(4)],
+  ];
+  const expected = { seen: ['0,1', '0,2', '0,3', '0,1,4'], warnings: ['r: state.list'] };
+  expect([1, 2].map(() => play(() => ({ list }), steps))).toEqual([expected, expected]);
+});
+
+test('a state that is shared as a whole is separated, with its cycles', () => {
+  const state = { list: [] };
+  state.self = state;
+  const steps = [
+    ['a', push(1)],
+    ['b', push(2)],
+    ['b', (own) => own.self === own],
+  ];
+  expect(play(() => state, steps)).toEqual({ seen: ['1', '2', true], warnings: ['r: state'] });
+});
+
+test('the node that has changed an object keeps it, even if it restores the contents', () => {
+  const list = [];
+  const steps = [
+    ['a', push(1)],
+    ['a', (state) => state.list.pop()],
+    ...Array(4),
+    ['b', (state) => state.list === list],
+    ['a', (state) => state.list === list],
+  ];
+  expect(play(() => ({ list }), steps, [crash({ node: 'b', at: '30ms', for: '10ms' })]).seen).toEqual([
+    '1',
+    1,
+    false,
+    true,
+  ]);
+});
+
+test('an object that nobody changes stays one object, beside one that is separated', () => {
+  const list = [];
+  const constant = { limit: 1 };
+  const steps = [
+    ['a', push(1)],
+    ['b', (state) => state.constant === constant],
+  ];
+  expect(play(() => ({ list, constant }), steps)).toEqual({ seen: ['1', true], warnings: ['r: state.list'] });
+});
+
+test.each([
+  ['an instance', () => new Box(1), (box) => ++box.inner, [2, 2], ''],
+  ['a date', () => new Date(1), (date) => date.setTime(+date + 1), [2, 2], ''],
+  ['private fields', () => new Secret(), (secret) => secret.next(), [1, 2], ' (not copied)'],
+  ['a weak map', () => [new WeakMap()], (list) => list.push(1), [2, 3], ' (not copied)'],
+])('a shared object with %s', (_, create, change, seen, suffix) => {
+  const item = create();
+  const steps = ['a', 'b'].map((id) => [id, (state) => change(state.item)]);
+  expect(play(() => ({ item }), steps)).toEqual({ seen, warnings: [`r: state.item${suffix}`] });
+});
+
+test('a frozen instance and the inner instances of a library are not reported, but a record in an instance is', () => {
+  const frozen = Object.freeze(new Secret());
+  const global = new Secret();
+  const record = { n: 0 };
+  const init = () => new Box({ frozen, library: new Box([global]), own: new Box(record) });
+  const steps = ['a', 'b'].map((id) => [id, (state) => ++state.inner.own.inner.n]);
+  expect(play(init, steps)).toEqual({ seen: [1, 1], warnings: ['r: state.inner.own.inner'] });
+});
+
+test.each([[1], [undefined]])('the state %j has nothing to share', (state) => {
+  expect(play(() => state).warnings).toEqual([]);
+});
+
+test('the parts of a context belong to the engine', () => {
+  const world = newWorld();
+  world.node('a', { actor: { role: 'r', init: () => ({}) } });
+  drive(world, 0);
+  const node = world.named('a');
+  const { ctx } = node;
+  const parts = [ctx, node, world, ctx.disk, node.load, node.clock, ctx.random, ctx.sleep(1)].filter(Boolean);
+  expect([parts.filter((part) => !isEngineObject(part, node)), isEngineObject(new Box(), node)]).toEqual([[], false]);
+});
+
+test('the plain data of any realm is no instance, and private fields are inherited', () => {
+  const plain = [...runInNewContext('[{}, [], new Map(), new Set()]'), Object.create(null)];
+  const instances = [new Box(), new (class extends Map {})(), new WeakMap()];
+  expect([plain.some(isInstance), instances.every(isInstance)]).toEqual([false, true]);
+  expect([new (class extends Secret {})(), new Box()].map(hasPrivateFields)).toEqual([true, false]);
+});
+
+test('a copier keeps the aliases of each payload, and nothing of an earlier one', () => {
+  const copier = new PayloadCopier([], false);
+  for (const length of [60, 3, 23, 24, 25]) {
+    const items = Array.from({ length }, (_, n) => ({ n }));
+    const [first, second] = [1, 2].map(() => copier.copy([...items, ...items]));
+    expect([first, new Set([...first, ...second, ...items]).size, copier.objects]).toEqual([
+      [...items, ...items],
+      3 * length,
+      length + 1,
+    ]);
+  }
+  const flagsAfter = (payload) => (copier.copy(payload), [copier.hasFunction, copier.hasPromise]);
+  expect([[() => {}], new Map([[1, Promise.resolve()]]), {}].map(flagsAfter)).toEqual([
+    [true, false],
+    [false, true],
+    [false, false],
+  ]);
+});
