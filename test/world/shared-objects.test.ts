@@ -154,3 +154,10 @@ test('a copier keeps the aliases of each payload, and nothing of an earlier one'
     [false, false],
   ]);
 });
+
+test('a record with an index, such as a log entry, is not taken for a node reference', () => {
+  const ref = { index: 0, id: 'a' };
+  const entry = { ...ref };
+  const copy = new PayloadCopier([{ ref }], false).copy([ref, entry]);
+  expect([copy[0] === ref, copy[1] === entry]).toEqual([true, false]);
+});
