@@ -26,7 +26,7 @@ const FOREIGN = new Set(
     'LoadBalancer NodePort readinessProbe livenessProbe startupProbe preStop terminationGracePeriodSeconds --autoscale',
     'Server Redis FeignClient serviceId getenv kafkaTemplate sendToQueue KafkaListener',
     // Node, HTTP and npm packages
-    'fsyncSync EventEmitter nextTick Connection --import autoResendUnfulfilledCommands testTimeout includeErrorInReport jest.mock',
+    'createRequire fsyncSync EventEmitter nextTick Connection --import autoResendUnfulfilledCommands testTimeout includeErrorInReport jest.mock',
     // Web APIs that Node 20 lacks
     'WebSocket EventSource localStorage',
     // pnpm and Yarn
