@@ -15,15 +15,30 @@ export const nodesOf = ({ faults }) => faults.map(({ node }) => node.slice(1)).j
 export const needs = (digits) => (trial) => [...digits].every((digit) => nodesOf(trial).includes(digit));
 export const endOf = (fault) => fault.at + (fault.for ?? Infinity);
 
-/** Stands in for the runs of a scenario. `fails` returns a boolean, or the status of the check. */
-export function runsWhere(fails, kind = 'always') {
-  const runs = { scenario: pair, count: 0, limit: Infinity, tried: [], repeats: always, checkLimit() {} };
+/** Returns `pair` with these limits on its faults. */
+export const limitedTo = (limits) => ({ ...pair, nemesis: { ...pair.nemesis, limits: () => limits } });
+
+/** Returns a scenario whose real runs all violate the check, with this witness, so that only a stub decides. */
+export function violating(scenario, witness) {
+  const check = { name: property, kind: 'eventually', promise: property };
+  const verdict = { check: property, kind: check.kind, status: 'violated', message: 'no' };
+  const finish = () => ({ ...verdict, witness: { sentence: 'no', at: 0, operations: [], ...witness } });
+  return { ...scenario, checks: () => [{ ...check, begin: () => ({ finish }) }] };
+}
+
+/**
+ * Stands in for the runs of a scenario. `fails` returns a boolean, or the status of the check. `details` returns the
+ * check's witness and further fields of a result.
+ */
+export function runsWhere(fails, kind = 'always', { scenario = pair, details = () => ({}) } = {}) {
+  const runs = { scenario, count: 0, limit: Infinity, tried: [], repeats: always, checkLimit() {} };
   runs.of = runs.confirmed = (trial) => {
     const answer = fails(trial);
     const status = typeof answer === 'string' ? answer : answer ? 'violated' : 'held';
     if (!runs.tried.includes(trial)) runs.count = runs.tried.push(trial);
-    const verdicts = [{ check: property, id: property, kind, status }];
-    return { result: { status, verdicts, operations: [], faults: [], engine: { events: 1 } } };
+    const { witness, ...fields } = details(trial);
+    const verdicts = [{ check: property, id: property, kind, status, witness }];
+    return { result: { status, verdicts, operations: [], faults: [], engine: { events: 1 }, ...fields } };
   };
   return runs;
 }

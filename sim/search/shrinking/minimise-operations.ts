@@ -30,7 +30,8 @@ const RUNS = { most: 100, inVain: 16 } as const;
  * remaining ones must therefore pass without the faults, as the whole workload does.
  */
 export function removeOperations(m: ShrinkState): void {
-  const { trial, kept: steps, oracle } = m;
+  const { trial, oracle } = m;
+  const steps = { ...m.kept };
   const needsFaults = (one: Trial): boolean => {
     const faultless = { ...one, ...livenessStart(m.scenario, one), faults: [] };
     // The last step is tested even if it has used up the budget.
