@@ -128,7 +128,13 @@ const schema = v.looseObject({
   file: v.optional(v.string()),
   given: v.optional(v.string()),
   unexamined: count,
-  determinism: v.optional(v.object({ checked: count, diverged: v.array(v.object({ index: count, divergence })) })),
+  determinism: v.optional(
+    v.object({
+      checked: count,
+      diverged: v.array(v.object({ index: count, divergence })),
+      reached: v.optional(v.array(v.string())),
+    }),
+  ),
   record: v.optional(shardRecord),
 });
 
@@ -223,9 +229,11 @@ export function mergeSearchFiles(a: SearchFile, b: SearchFile): SearchFile {
     }
   }
   const checks = [a.determinism, b.determinism].filter((one) => one !== undefined);
+  const reached = [...new Set(checks.flatMap((one) => one.reached ?? []))];
   const determinism = {
     checked: checks.reduce((sum, { checked }) => sum + checked, 0),
     diverged: checks.flatMap(({ diverged }) => diverged).sort((x, y) => x.index - y.index),
+    ...(reached.length > 0 && { reached }),
   };
   const { record: _, ...rest } = mergeSummaries(a, b) as SearchFile;
   const record = a.record && b.record && joinedRecords(a.record, b.record);

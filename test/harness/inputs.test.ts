@@ -1,18 +1,28 @@
 /** The files and the values that a command or `assertHolds` reads. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
-import { TextDecoding } from '../../harness/host/decode.ts';
-import { messageOf } from '../../harness/host/error-location.ts';
-import { checkWritable, parseJson, readText, writeAtomically } from '../../harness/host/files.ts';
+import { decoded, TextDecoding } from '../../harness/host/decode.ts';
+import { messageOf, placeIn } from '../../harness/host/error-location.ts';
+import {
+  checkWritable,
+  isUsageError,
+  parseJson,
+  readText,
+  unreadable,
+  writeAtomically,
+} from '../../harness/host/files.ts';
 import { checkOptionLimit } from '../../harness/host/option-limits.ts';
 import { inPackage, scenarioFile } from '../../harness/host/package-paths.ts';
 import { minimiseRunsFrom, parseWindow, requireInteger, seedFrom, timeFrom } from '../../harness/host/parse-values.ts';
 import { acceptsCallback } from '../../harness/load/accepted-callbacks.ts';
+import { commandFor, nameOnCommandLine } from '../../harness/load/command-text.ts';
+import { acceptedWarnings, parseKnownFile, readKnownFindings } from '../../harness/load/known-file.ts';
 import { findKnownFile } from '../../harness/load/known-path.ts';
 import { isComposeFile, isDesign } from '../../harness/load/loaded-scenario.ts';
 import { readRepro, reproPath } from '../../harness/load/read-repro.ts';
-import { sourceFor } from '../../harness/load/source-fields.ts';
+import { movedSource, sourceFor } from '../../harness/load/source-fields.ts';
 import { changedUses, conflictingUses } from '../../harness/load/uses.ts';
 import { projectSources } from '../../harness/pages/project-sources.ts';
 import { ConfigError, reproOf, run } from '../../sim/index.ts';
@@ -171,4 +181,81 @@ test('a stored file names its source from its own folder, with only the fields t
     { file: '../a.ts' },
     { file: '../a.ts', given: './a.ts', code: 'digest' },
   ]);
+});
+
+test('invalid UTF-16 is reported without a line, which is counted only for UTF-8', () => {
+  const bytes = Buffer.from('\ufeffé\n', 'utf16le');
+  expect(decoded(bytes, 'file', 'input')).toBe('é\n');
+  expect(() => decoded(bytes.subarray(0, -1), 'file', 'input')).toThrow(/valid UTF-16/);
+  expect(() => decoded(Buffer.from([10, 0xc3]), 'file', 'input')).toThrow(/line 2 /);
+});
+
+test('a file error has a plain reason instead of the system’s message, if its code is common', () => {
+  const isRaw = (code) => unreadable('file', 'input', { code, message: 'raw' }).message.includes('raw');
+  expect(['ENOENT', 'EACCES', 'EEXIST', 'EIO'].map(isRaw)).toEqual([false, false, false, true]);
+});
+
+test('only a rejected output or kind of page is an error of the command', () => {
+  const errors = ['output', '--pages', 'seed'].map((field) => new ConfigError(field, 1, 'another'));
+  expect([...errors, { field: 'output' }].map(isUsageError)).toEqual([true, true, false, false]);
+});
+
+test('a frame in a package is cited only on request, and one in Orrery or Node never', () => {
+  const folder = newFolder();
+  const files = ['node:internal/x', inPackage('dist/x.js'), join(folder, 'node_modules/p/x.js')];
+  const stack = ['Error', ...files.map((file) => `    at f (${file}:3:1)`)].join('\n');
+  expect(placeIn(stack, folder)).toBeUndefined();
+  expect(placeIn(stack, folder, { packages: true })).toBe('node_modules/p/x.js:3');
+});
+
+test('a source is read by its URL too, up to the largest size, and without a project only from its own folder', () => {
+  const folder = newFolder({ 'a/one.ts': 'x'.repeat(200_000), 'b/two.ts': '' });
+  const read = projectSources({ file: join(folder, 'a/one.ts') });
+  const names = ['a/one.ts', 'b/two.ts'].map((file) => read(pathToFileURL(join(folder, file)).href)?.name);
+  expect(names).toEqual(['one.ts', undefined]);
+});
+
+test('a changed file is named without its digests', () => {
+  const [a, b] = ['a', 'b'].map((digit) => digit.repeat(16));
+  expect(changedUses({ edited: a, gone: a }, { edited: b })).toEqual(['edited', 'gone (present → absent)']);
+});
+
+test('a stored file of a bundled scenario moves unchanged, and `last` is the latest repro', () => {
+  const folder = newFolder({ 'last.repro.json': '' });
+  expect(movedSource({ seed: '1' }, 'a', 'b')).toStrictEqual({ seed: '1' });
+  expect(['last', 'other'].map((file) => reproPath(file, folder))).toEqual([join(folder, 'last.repro.json'), 'other']);
+});
+
+test('a command names a scenario within its file only if that has several, and has faults only if there are some', () => {
+  const one = { scenario: toyScenario, file: join(process.cwd(), 'a.ts') };
+  expect(nameOnCommandLine({ ...one, namesInFile: ['toy', 'other'] })).toBe('a.ts#toy');
+  expect(commandFor(one, { seed: '1', params: {} })).toBe('orrery run a.ts --seed 1');
+});
+
+const KNOWN = [
+  '- { scenario: toy, warning: host-async, subject: mine, reason: r }',
+  '- { scenario: other, warning: host-async, subject: theirs, reason: r }',
+  '',
+  '  - { scenario: toy, check: c, reason: r }',
+];
+
+test.each(['\n', '\r\n', '\r'])(
+  'the findings and warnings of a known file with %j are read with their lines',
+  (end) => {
+    const { entries, warnings, placeOf } = parseKnownFile(`\ufeff${KNOWN.join(end)}`, 'known');
+    expect([entries.length, warnings.length, placeOf(0)]).toEqual([1, 2, 'known:4']);
+    expect(() => parseKnownFile([KNOWN[3], '- { subject: x }'].join(end), 'known')).toThrow(/known:2/);
+  },
+);
+
+test('a known file may be empty, but is otherwise a list', () => {
+  expect(parseKnownFile('# none\n', 'known')).toMatchObject({ entries: [], warnings: [] });
+  expect(() => parseKnownFile('scenario: toy', 'known')).toThrow(ConfigError);
+});
+
+test('a scenario gets only its own entries of the known file', () => {
+  const one = { scenario: toyScenario, file: join(newFolder({ 'orrery.known.yaml': KNOWN.join('\n') }), 'a.ts') };
+  expect(acceptedWarnings(one)).toMatchObject([{ code: 'host-async', subject: 'mine' }]);
+  expect(readKnownFindings(one, []).entries).toMatchObject([{ check: 'c', count: 0 }]);
+  expect(acceptedWarnings({ ...one, file: join(newFolder(), 'a.ts') })).toEqual([]);
 });

@@ -1,10 +1,12 @@
 /** The runs that a report needs, and its links to other reports. */
-import { basename } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
 import { keptRecording, recordAgain, recordedReplay, recordedRun } from '../../harness/pages/recordings.ts';
 import { plannedReports, relatedReports } from '../../harness/pages/related-reports.ts';
 import { repeatForPage, runForPage, writeRunReport, writeSuite } from '../../harness/pages/write-reports.ts';
-import { reproOf, run } from '../../sim/index.ts';
+import { formatOf, missingReport, withPage } from '../../harness/search/finding-report.ts';
+import { ConfigError, defineActor, reproOf, run } from '../../sim/index.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { toyScenario as scenario } from '../support/toy-scenario.ts';
 
@@ -100,4 +102,70 @@ test('a report carries the scenario’s script only if it has one @slow', () => 
   const result = run(scenario, HOLDS);
   const [without, included] = [undefined, 'script'].map((pageScript) => write(result, {}, { scenario, pageScript }));
   expect(included['r.html'].length).toBeGreaterThan(without['r.html'].length + 10_000);
+});
+
+test('a recorded replay with another digest stands for a plain one if a file has changed', () => {
+  const using = { ...scenario, build: (context) => (context.world.uses.set('node', '22'), scenario.build(context)) };
+  const repro = { ...reproOf(run(using, FAILS)), digest: 'other' };
+  const isKept = (node) => recordedReplay(using, { ...repro, uses: { node } }) !== undefined;
+  expect(['20', '22'].map(isKept)).toEqual([true, false]);
+});
+
+test('a repetition with another digest is returned, but not kept as the recording', () => {
+  const result = { ...run(scenario, FAILS), digest: 'other' };
+  expect([recordAgain(result, scenario).digest === 'other', keptRecording(result)]).toEqual([false, undefined]);
+});
+
+test('a scenario that could not run gets a page only if another report links to it', () => {
+  const entries = ['linked', 'alone'].map((name) => ({ scenario: name, seed: '1', error: `${name} broke` }));
+  const pages = {};
+  const keep = (path, page) => void (pages[basename(path)] = page);
+  writeSuite(newFolder(), entries, keep, new Map([['linked', 'linked-1.html']]));
+  expect(Object.keys(pages)).toEqual(['index.html', 'linked-1.html']);
+  expect(['linked broke', 'alone broke'].map((text) => pages['linked-1.html'].includes(text))).toEqual([true, false]);
+});
+
+test('the format of a scenario follows from its file', () => {
+  const folder = newFolder({ 'compose.yaml': '', 'a.yml': 'components: {}' });
+  const formats = ['compose.yaml', 'a.yml', 'a.ts'].map((name) => formatOf({ file: join(folder, name) }));
+  expect(formats).toEqual([{ isCompose: true }, { isDesign: true }, { isDesign: false }]);
+});
+
+describe('the report of a finding', () => {
+  const property = 'the total stays below the limit';
+  const findingOf = (result) => ({ property, schedule: result.schedule, necessity: [], repro: reproOf(result) });
+  const reported = (finding, one, fields) =>
+    withPage(
+      { finding, base: 'f', replayCommand: 'replay', ...fields },
+      { folder: newFolder(), index: 'index.html', one, kind: undefined },
+    );
+
+  test('has its steps, the time of its violation, its runs and the command that retests it', () => {
+    const finding = findingOf(run(scenario, FAILS));
+    const entry = reported(finding, { scenario }, { retestCommand: 'orrery search --from f' });
+    expect(entry).toMatchObject({ page: 'f.html', finding: { at: expect.any(Number) } });
+    expect([entry.steps.length > 0, entry.runsByPurpose.report.runs > 1]).toEqual([true, true]);
+    expect(JSON.stringify(entry.evidence)).not.toContain('busy machine');
+    expect(readFileSync(entry.pagePath.replace(/html$/, 'md'), 'utf8')).toContain('orrery search --from f');
+    expect(readFileSync(entry.pagePath.replace(/html$/, 'json'), 'utf8')).toContain('"met":false');
+  });
+
+  test('is left out without a repro', () => {
+    expect(reported({ property }, { scenario })).toStrictEqual({ finding: { property }, replayCommand: 'replay' });
+  });
+
+  test('is missing if two runs differ, which makes the finding unreliable', () => {
+    let boots = 0;
+    const actor = defineActor({ role: 'counter', init: () => ({ boot: boots++ }) });
+    const leaking = { ...scenario, build: (context) => (context.world.node('x', { actor }), scenario.build(context)) };
+    const { page, hasDiverged, evidence } = reported(findingOf(run(leaking, FAILS)), { scenario: leaking });
+    expect([page, hasDiverged, evidence]).toEqual([undefined, true, [['report', expect.stringMatching(/digests/)]]]);
+  });
+
+  test('that fails for another reason leaves the finding as it is, unless the command is at fault', () => {
+    const missing = (error) => missingReport(error, reproOf(run(scenario, FAILS)), scenario);
+    const evidence = [['report', expect.stringMatching(/boom/)]];
+    expect(missing(new Error('boom'))).toEqual({ hasDiverged: false, evidence });
+    expect(() => missing(new ConfigError('output', 'x', 'a writable path'))).toThrow(ConfigError);
+  });
 });

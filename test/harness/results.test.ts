@@ -6,10 +6,17 @@ import { DivergenceWatch } from '../../harness/search/divergence-watch.ts';
 import { planInProcess, searchInProcess } from '../../harness/search/in-process.ts';
 import { ResultFiles, runCommand } from '../../harness/search/result-files.ts';
 import { MAX_WARNINGS, RunObserver } from '../../harness/search/run-observer.ts';
-import { mergeSearchFiles, movedSearchFile, parseSearchFile, withRepros } from '../../harness/search/search-file.ts';
+import {
+  mergeSearchFiles,
+  movedSearchFile,
+  nameIn,
+  parseSearchFile,
+  withRepros,
+} from '../../harness/search/search-file.ts';
 import { entryOf, searchFileOf, withReportRuns } from '../../harness/search/search-results.ts';
-import { joinedRecords } from '../../harness/search/shard-record.ts';
-import { defineActor, profileNamed, SearchSpace } from '../../sim/index.ts';
+import { failuresIn, groupFailures, joinedRecords } from '../../harness/search/shard-record.ts';
+import { defineActor, profileNamed, run, SearchSpace } from '../../sim/index.ts';
+import { withWorld } from '../../sim/run/with-world.ts';
 import { beforeFirst } from '../support/before-first.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
@@ -72,11 +79,17 @@ test.each([
 test('a missing field, a file that is no object and a damaged repro are named', () => {
   const { seed: _, ...rest } = file;
   const damaged = { ...finding, repro: { ...finding.repro, seed: 1 } };
-  const examined = [{ index: 0, property: 'p', stage: 'shrunk', runs: 1, finding: damaged }];
+  const examined = [{ index: 0, property: 'p', runs: 1, finding: damaged }];
   expect(() => parseSearchFile(rest, 'file')).toThrow(/seed.*required/s);
   expect(() => parseSearchFile(7, 'file')).toThrow(expect.objectContaining({ field: 'file', value: 7 }));
   expect(() => parseSearchFile({ ...file, findings: [damaged] }, 'file')).toThrow(/findings\.0\.repro/);
-  expect(() => parseSearchFile({ ...file, record: { ...RECORD, examined } }, 'file')).toThrow(/record\.examined\.0/);
+  expect(() => parseSearchFile({ ...file, record: { ...RECORD, examined } }, 'file')).toThrow(
+    /examined\.0\.finding\.repro/,
+  );
+  const experiments = { executions: 0, tested: [], untested: [], harmless: [], warnings: [finding, damaged] };
+  expect(() => parseSearchFile({ ...file, experiments }, 'file')).toThrow(/warnings\.1\.repro/);
+  const log = { runs: { a: {}, b: { finding: damaged } }, uses: {} };
+  expect(() => parseSearchFile({ ...file, record: { ...RECORD, experiments: log } }, 'file')).toThrow(/runs\.b\./);
 });
 
 test('a moved search file points to its scenario from every repro', () => {
@@ -212,4 +225,75 @@ test.each([
   const watch = new DivergenceWatch(({ message }) => warnings.push(message), setting);
   for (const seed of 'ab') watch.warnOfField(space, { seed, params: { gap: 1e6 }, faults: [] });
   expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/seed a differ: .*boot/)));
+});
+
+test.each([
+  ['never', [], [], undefined],
+  ['only from its pilot', [false, false], [/gave different results.*--check-determinism/], undefined],
+  ['only from its pilot, in a test', [false], [/gave different results[^-]*$/], undefined, { isForTest: true }],
+  ['between plain runs', [true], [], 1],
+])('a schedule that differs %s is warned of once, or counted', (_, differences, expected, unrepeatable, ...rest) => {
+  const space = new SearchSpace(toyScenario, { seed: '1', profile: profileNamed('mixed'), params: { gap: '1s' } });
+  const evaluate = space.evaluate.bind(space);
+  space.evaluate = (index, options) => (differences.forEach(options.diverged), evaluate(index, options));
+  const warnings = [];
+  const watch = new DivergenceWatch(({ message }) => warnings.push(message), rest[0] ?? {});
+  expect(watch.runSchedule(space, 0, { needsDigest: false }).coverage.unrepeatable).toBe(unrepeatable);
+  expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+});
+
+test('an observer collects the versions that its runs have used', () => {
+  const observer = new RunObserver();
+  const observed = withWorld(toyScenario, (world) => (observer.follow(world), world.uses.set('node', '22')));
+  run(observed, { params: { gap: '1s' } });
+  expect(observer.observed).toStrictEqual({ uses: { node: '22' } });
+});
+
+test('a shard’s grouped failures come back in the order of their schedules', () => {
+  const failures = [0, 1, 2, 10].map((index) => ({ index, violated: [`${index % 2}`], ways: [''], causes: [] }));
+  const groups = groupFailures(failures);
+  expect([groups.length, failuresIn({ failures: groups })]).toEqual([2, failures]);
+});
+
+test('merged shards keep the host APIs that any of them has reached', () => {
+  const reaching = (number, reached) =>
+    parseSearchFile(shard(number, 2, { determinism: { checked: 1, diverged: [], reached } }), 'file');
+  const merged = (a, b) => mergeSearchFiles(reaching(1, a), reaching(2, b)).determinism;
+  expect(merged(['a', 'b'], ['b', 'c']).reached).toEqual(['a', 'b', 'c']);
+  expect(merged()).toStrictEqual({ checked: 2, diverged: [] });
+});
+
+test('a search file of version 0.1.0 has its name from its seed, and no changed parameters', () => {
+  const { name: _name, changed: _changed, ...old } = { ...file, seed: 'a/b' };
+  expect([nameIn(old), 'changed' in entryOf(old, one, [], [])]).toEqual(['toy-a_b', false]);
+});
+
+test('a search that generates no faults reports no gaps in them, and no restrictions', () => {
+  const summary = { ...file, restrictions: {}, gaps: { cells: [{}], sometimes: ['s'] } };
+  const needing = (needs) => ({ one: { scenario: { ...toyScenario, needs } } });
+  const kept = [{}, { from: [{ path: 'r' }] }, needing({ search: 'workload', report: 'exercise' })].map((fields) => {
+    const { restrictions, gaps, from, isExercise } = searchFileOf({ summary }, { ...plan, ...fields }, '.');
+    return [restrictions, gaps.cells.length, from, isExercise];
+  });
+  expect(kept).toEqual([
+    [{}, 1, undefined, undefined],
+    [undefined, 0, ['r'], undefined],
+    [undefined, 0, undefined, true],
+  ]);
+  expect(searchFileOf({ summary, record: RECORD }, plan, '.').record).toEqual(RECORD);
+});
+
+test('a warning about work has a command only if the scenario is available', () => {
+  const warned = { ...file, changed: {}, coverage: { workWarnings: [{ seed: 'x', schedule: [] }] } };
+  expect([one, undefined].map((loaded) => entryOf(warned, loaded, [], []).warningCommands)).toEqual([
+    [expect.stringMatching(/^orrery run toy --seed x --faults /)],
+    [],
+  ]);
+});
+
+test('the warning of an experiment gets its repro, which is the last one if there is no finding', () => {
+  const folder = newFolder();
+  const warned = { ...file, name: 's', findings: [], experiments: { warnings: [{ ...finding, index: 0 }] } };
+  expect(new ResultFiles(join(folder, 's.json'), one).write(warned).warnings).toMatchObject([{ base: 's_0' }]);
+  expect(readdirSync(folder).sort()).toEqual(['last.repro.json', 's.json', 's_0.repro.json']);
 });
