@@ -1,14 +1,17 @@
 /** Faults are stated by the steps that they follow, and by the messages that they need. */
 import { describe, expect, test } from '@jest/globals';
 import { always, constant, crash, defineActor, defineScenario, holds, loss, ms, partition } from '../../sim/index.ts';
-import { pause, schedule } from '../../sim/index.ts';
+import { duplicate, pause, run, schedule } from '../../sim/index.ts';
 import { resolveSteps } from '../../sim/run/resolve-steps.ts';
 import { Anchors } from '../../sim/search/shrinking/anchors.ts';
 import { reduceToMessages } from '../../sim/search/shrinking/messages.ts';
+import { shrink } from '../../sim/search/shrinking/minimise.ts';
+import { RegressionTests } from '../../sim/search/shrinking/regression.ts';
 import { Reanchoring } from '../../sim/search/shrinking/reanchor.ts';
 import { shortenLists } from '../../sim/search/shrinking/shorten-lists.ts';
 import { ShrinkState } from '../../sim/search/shrinking/shrink-state.ts';
 import { Timing } from '../../sim/search/shrinking/timing.ts';
+import { untilViolated } from '../../sim/search/shrinking/until-violated.ts';
 import { Oracle } from '../../sim/search/trials/oracle.ts';
 import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 
@@ -116,6 +119,31 @@ describe('a fault is stated by its step', () => {
     ]);
   });
 
+  test.each([
+    ['with the peer that is cut off', [['c'], ['a']], 1, { node: 'c', sends: 'put', peer: 'a' }],
+    ['of a target, if a peer has none', [['c'], ['b']], 1, { node: 'c' }],
+    ['of another node that is sent to a target', [['a'], ['b']], 1, { node: 'c', sends: 'put', peer: 'a' }],
+    ['up to a millisecond later', [['c'], ['b']], 600 + ms(1), { node: 'c', receives: 'done', delay: ms(1) }],
+  ])('%s', (_, groups, delay, after) => {
+    const trial = trialOf(partition({ groups, at: sending(1) + delay, for: ms(10) }));
+    expect(stated(trial, 'exact')[0].after).toMatchObject(after);
+  });
+
+  test('in a partition with a side for all others, which needs no further name', () => {
+    const trial = trialOf(partition({ groups: [['a'], ['*']], at: storing(3) + 1, for: ms(10) }));
+    expect(stated(trial, 'role')[0].groups).toEqual([['$node'], ['*']]);
+  });
+
+  test('in a partition from its peer, whose name joins the other side', () => {
+    const trial = trialOf(partition({ groups: [['a'], ['c']], at: sending(3) + 1, for: ms(10) }));
+    expect(stated(trial, 'role')[0].groups).toEqual([['$peer'], ['a', 'c']]);
+  });
+
+  test('and does not end at the step that has started it', () => {
+    const [fault] = stated(trialOf(crashAt('b', storing(1), 1)), 'exact');
+    expect([fault.until, fault.for]).toEqual([undefined, 1]);
+  });
+
   const later = (at) => crash({ id: 'G', node: 'b', at, for: ms(10) });
 
   test.each([
@@ -140,6 +168,8 @@ describe('the timing of a fault', () => {
   const ending = (count) => (seen, view) => isDown(view, 'a') && seen.stored.length === count;
   const cutOff = ({ stored, confirmed }, view) => view.now > ms(150) && stored.includes(1) && !confirmed.includes(1);
   const cut = (at) => partition({ id: 'F', groups: [['a'], ['c']], at, for: ms(10) });
+  const afterSending3 = (_, view) => isDown(view, 'a') && view.now > sending(3) && view.now < sending(3) + 5;
+  const pausedAfter = ({ stored }, view) => view.node('a').status === 'paused' && stored.length === 1;
   const afterSending = (_, view) => isDown(view, 'a') && view.now > sending(1) && view.now < sending(1) + 5;
 
   test.each([
@@ -147,6 +177,8 @@ describe('the timing of a fault', () => {
     [crashAt('a', sending(1) + 1), afterSending, /^right after c sent .put. to a and before the message arrived$/],
     [cut(storing(1) + 1), cutOff, /^right after a sent .done. to c and before the message arrived$/],
     [crashAt('a', storing(1) + 1), (_, view) => isDown(view, 'a'), /^undefined$/],
+    [crashAt('a', sending(3) + 1), afterSending3, /^right after c sent .put. to a, while a had unsynced writes$/],
+    [pause({ id: 'F', node: 'a', at: storing(1) + 1, for: ms(10) }), pausedAfter, /^right after it sent .done. to c$/],
   ])('is explained if the failure needs it: %#', (fault, isViolated, expected) => {
     const timing = new Timing(scenarioWith(isViolated), trialOf(fault), { property });
     const [row] = timing.explained([{ id: 'F' }]);
@@ -154,10 +186,42 @@ describe('the timing of a fault', () => {
     expect([[...timing.forms(0, ['exact'])].length, timing.steps.length]).toEqual([row.timing ? 1 : 0, 1]);
   });
 
+  test('is tested with the same end, and takes no run without faults', () => {
+    const isLate = (_, view) => isDown(view, 'a') && view.now >= sending(2);
+    const fault = crashAt('a', storing(1) + 200, sending(2) - storing(1) - 199);
+    expect(new Timing(scenarioWith(isLate), trialOf(fault), { property }).explained([{ id: 'F' }])).toEqual([
+      { id: 'F' },
+    ]);
+    const runs = new TrialRuns(scenarioWith());
+    expect([new Timing(runs.scenario, trialOf(), { property }, runs).steps, runs.count]).toEqual([[], 0]);
+  });
+
+  const shifted = storing(3) + ms(50);
+  const trial = trialOf(pause({ id: 'P', node: 'c', at: ms(50), for: ms(100) }), crashAt('a', shifted + 1));
+  const unconfirmed = (seen, view) => ending(3)(seen, view) && seen.confirmed.length === 2;
+
+  test('survives shrinking, and is offered as a regression test by its step', () => {
+    const runs = new TrialRuns(scenarioWith(unconfirmed));
+    const shrunk = shrink(runs, trial, { property }).trial;
+    expect(shrunk.faults).toMatchObject([{ id: 'F', at: storing(3) + 1 }]);
+    const timing = new Timing(runs.scenario, shrunk, { property }, runs);
+    const failure = { drawn: trial, shrunk, timing, isQuick: false, budget: 30 };
+    const { faults } = new RegressionTests(runs, { property }).find(failure, () => false);
+    expect(faults).toMatchObject([{ node: '$node', after: { role: 'server', sends: 'done' } }]);
+  });
+
+  test('is not kept where the failure is gone, nor without a budget, and each move is tried once', () => {
+    const next = { ...trial, faults: trial.faults.slice(1) };
+    const retried = (isViolated, budget) => {
+      const oracle = new Oracle(new TrialRuns(scenarioWith(isViolated)), { property, budget });
+      const reanchoring = new Reanchoring(oracle, trial);
+      return [1, 2].flatMap(() => [reanchoring.retry(trial, next, ['exact']), oracle.runs]);
+    };
+    expect(retried(() => false, 20)).toEqual([undefined, 3, undefined, 3]);
+    for (const budget of [0, 1]) expect(retried(unconfirmed, budget)).toEqual([undefined, budget, undefined, budget]);
+  });
+
   test('is kept when an earlier fault that has shifted its step goes', () => {
-    const shifted = storing(3) + ms(50);
-    const trial = trialOf(pause({ id: 'P', node: 'c', at: ms(50), for: ms(100) }), crashAt('a', shifted + 1));
-    const unconfirmed = (seen, view) => ending(3)(seen, view) && seen.confirmed.length === 2;
     const oracle = new Oracle(new TrialRuns(scenarioWith(unconfirmed)), { property, budget: 20 });
     const reanchoring = new Reanchoring(oracle, trial);
     const moved = reanchoring.retry(trial, { ...trial, faults: trial.faults.slice(1) }, ['exact']);
@@ -197,8 +261,8 @@ describe('a lossy network', () => {
     ...loss({ id: 'L', from: '*', to: '*', probability: 1, at: 0, for: ms(1_650) }),
     ...fields,
   });
-  const stateOf = (isViolated, fault) =>
-    new ShrinkState(new Oracle(new TrialRuns(scenarioWith(isViolated)), { property, budget: 300 }), trialOf(fault));
+  const stateOf = (isViolated, ...faults) =>
+    new ShrinkState(new Oracle(new TrialRuns(scenarioWith(isViolated)), { property, budget: 300 }), trialOf(...faults));
   const ALL = ['a', 'b'].flatMap((to) => Array.from({ length: 8 }, (_, i) => ['c', to, i + 1]));
 
   test.each([
@@ -213,10 +277,71 @@ describe('a lossy network', () => {
     expect([messages.length, messages[1][2] - messages[0][2]]).toEqual([2, 2]);
   });
 
+  const doubled = duplicate({ id: 'D', from: ['b'], to: ['c'], probability: 1, at: 0, for: ms(1_900) });
+
+  test.each([
+    ['1/storm1', { probability: 0.999 }, 1],
+    ['1', { messages: ALL }, 1],
+    ['1', { probability: 0.999, from: ['c'], to: ['a'] }, undefined],
+  ])('with the seed %s is listed by the shrinker only in a storm: %#', (seed, fields, count) => {
+    const runs = new TrialRuns(scenarioWith(lacking(5)));
+    const { trial } = shrink(runs, { ...trialOf(lossy(fields)), seed }, { property, budget: 40, fixed: ['seed'] });
+    expect(trial.faults[0].messages?.length).toBe(count);
+  });
+
+  test.each([
+    ['a probability', { probability: 0.999 }, (m) => reduceToMessages(m, Infinity)],
+    ['a list', { messages: ALL }, (m) => shortenLists(m, 100)],
+  ])('with %s is reduced beside another fault, which stays as it is', (_, fields, pass) => {
+    const isViolated = (seen) => lacking(5)(seen) && seen.confirmed.filter((n) => n === 2).length > 1;
+    const m = stateOf(isViolated, lossy({ ...fields, to: ['a'], from: ['c'] }), doubled);
+    pass(m);
+    expect([m.fault('L').messages.length, m.fault('D')]).toEqual([1, doubled]);
+  });
+
+  test.each([
+    ['a probability', { probability: 0.999 }, (m) => reduceToMessages(m, Infinity)],
+    ['a list', { messages: ALL }, (m) => shortenLists(m, 100)],
+  ])('with %s stays if its run does not fail, and takes no run after a stop', (_, fields, pass) => {
+    const m = stateOf(() => false, lossy(fields));
+    const { trial } = m;
+    pass(m);
+    expect([m.trial, m.oracle.runs <= 3]).toEqual([trial, true]);
+    const runs = new TrialRuns(scenarioWith(lacking(5)));
+    pass(new ShrinkState(new Oracle(runs, { property, budget: 0 }), trial));
+    expect(runs.count).toBe(0);
+  });
+
+  test('takes no run if every fault affects all its messages', () => {
+    const m = stateOf(lacking(5), lossy());
+    reduceToMessages(m, Infinity);
+    shortenLists(m, 100);
+    expect(m.oracle.runs).toBe(0);
+  });
+
+  test.each([
+    ['a probability', { probability: 0.999 }, (m) => reduceToMessages(m, sending(4))],
+    ['a list', { messages: ALL }, (m) => shortenLists(m, 100)],
+  ])('with %s loses the messages after the violation at once', (_, fields, pass) => {
+    const m = stateOf(({ stored }, view) => view.now >= sending(4) && !stored.includes(3), lossy(fields));
+    pass(m);
+    expect(m.trial.faults).toMatchObject([{ messages: [['c', 'a', 1]], at: sending(3), for: ms(1) }]);
+    expect(m.oracle.runs).toBeLessThanOrEqual(10);
+  });
+
   test('keeps its list if there is no run left for it', () => {
     const m = stateOf(lacking(5), lossy({ messages: ALL }));
     shortenLists(m, 1);
     expect(m.trial.faults[0].messages.length).toBeGreaterThan(10);
     expect(m.oracle.runs).toBeLessThanOrEqual(3);
   });
+});
+
+test('a shortened run ends at the violation of its check, and only of that', () => {
+  const scenario = scenarioWith(({ stored }) => stored.includes(3));
+  const [whole, sought, other] = [scenario, untilViolated(scenario, property), untilViolated(scenario, 'other')].map(
+    (one) => run(one),
+  );
+  expect(sought.verdicts[0].witness.at).toBe(whole.verdicts[0].witness.at);
+  expect([sought.engine.events < whole.engine.events / 4, other.engine.events]).toEqual([true, whole.engine.events]);
 });

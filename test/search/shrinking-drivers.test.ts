@@ -3,11 +3,11 @@ import { describe, expect, test } from '@jest/globals';
 import { extendedBy } from '../../sim/base/run-seed.ts';
 import { SKIPPED_CHECK } from '../../sim/check/core/applicability.ts';
 import { resolveLimits } from '../../sim/faults/nemesis/limits.ts';
-import { loss, ms, nemesisOf, s } from '../../sim/index.ts';
+import { ConfigError, correlated, defineActor, loss, minimise, ms, necessity, nemesisOf, s } from '../../sim/index.ts';
 import { shrink } from '../../sim/search/shrinking/minimise.ts';
 import { RegressionTests } from '../../sim/search/shrinking/regression.ts';
 import { reshapeFaults } from '../../sim/search/shrinking/reshape-faults.ts';
-import { always, down, endOf, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
+import { always, down, endOf, limitedTo, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
 import { pair } from './toy-designs.ts';
 
 const never = () => false;
@@ -54,6 +54,139 @@ describe('shrinking', () => {
 
   test('returns nothing for a trial that passes', () => {
     expect(shrunk({}, runsWhere(never))).toBeUndefined();
+  });
+
+  test.each([minimise, necessity])('rejects an unknown option: %p', (analyse) => {
+    expect(() => analyse(pair, five, { property, budgets: 1 })).toThrow(ConfigError);
+    expect(analyse(pair, trialOf([]), { property, safetyOnly: true, way: '' }) ?? []).toEqual([]);
+  });
+
+  const showing = (fails, details, kind = 'eventually', scenario = pair) =>
+    runsWhere(fails, kind, { scenario, details: typeof details === 'function' ? details : () => details });
+  const withProgram = {
+    ...pair,
+    build(context) {
+      context.world.node('p', { actor: defineActor({ role: 'program', init: () => ({}), process: {} }) });
+      return pair.build(context);
+    },
+  };
+
+  test.each([
+    ['a trigger', { isTriggerOnly: true }, 1, pair, true],
+    ['a long run', {}, 500_000, pair, true],
+    ['programs', {}, 1, withProgram, true],
+    ['a short run of models', {}, 499_999, pair, false],
+  ])('of %s starts with the likeliest fault alone only to save runs', (_, options, events, scenario, guesses) => {
+    const runs = showing(needs('5'), { engine: { events } }, 'eventually', scenario);
+    shrunk(options, runs);
+    expect(nodesOf(runs.tried[2]) === '5').toBe(guesses);
+  });
+
+  test('verifies the trigger of programs, and reports that a budget has ended it', () => {
+    const runs = Object.assign(showing(needs('24'), {}, 'eventually', withProgram), { repeats: never });
+    expect(shrunk({ isTriggerOnly: true }, runs)).toBeUndefined();
+    expect(shrunk({ isTriggerOnly: true, budget: 2 }).ended).toBe('budget');
+  });
+
+  test.each([
+    ['a check keeps its kind of violation', 'eventually', undefined, '24'],
+    ['a check keeps its plain kind too', 'eventually', 'plain', '24'],
+    ['an SLO keeps a distinct kind', 'slo', undefined, '24'],
+    ['a plainly missed SLO may become any kind', 'slo', 'plain', '2'],
+  ])('of %s', (_, kind, plain, expected) => {
+    const witnessOf = (trial) => (needs('4')(trial) ? { subject: plain ? undefined : 'a' } : { subject: 'b' });
+    const runs = showing(needs('2'), (trial) => ({ witness: witnessOf(trial) }), kind);
+    expect(nodesOf(shrunk({}, runs).trial)).toBe(expected);
+  });
+
+  test.each([
+    [{}, 'eventually', '2'],
+    [{ onlyRemoves: true }, 'eventually', '2'],
+    [{}, 'slo', '2'],
+    [{ fixed: ['seed'] }, 'eventually', '1234'],
+    [{ isTriggerOnly: true }, 'eventually', '1234'],
+  ])('with %j of a check of the kind %s keeps the faults %s, if others only adjust one seed', (options, kind, kept) => {
+    const runs = runsWhere((trial) => needs(trial.seed === 'seed' ? '1234' : '2')(trial), kind);
+    expect(nodesOf(shrunk(options, runs).trial)).toBe(kept);
+  });
+
+  test('tries other seeds for two faults only if they affect programs', () => {
+    const fails = (trial) => needs(trial.seed === 'seed' ? '12' : '2')(trial);
+    const keptIn = (scenario) => nodesOf(shrunk({}, showing(fails, {}, 'eventually', scenario)).trial);
+    expect([pair, withProgram].map(keptIn)).toEqual(['12', '2']);
+  });
+
+  test('that only removes narrows a fault on several nodes, and no other', () => {
+    const faults = [
+      correlated({ nodes: ['n1', 'n2', 'n3'], at: s(1), for: s(1) }),
+      loss({ from: ['n1', 'n2'], to: ['n3'], probability: 0.5, at: s(3), for: s(1) }),
+    ];
+    const runs = runsWhere((trial) => trial.faults.length === 2 && trial.faults[0].nodes.includes('n2'));
+    const { trial } = shrink(runs, trialOf(faults), { property, onlyRemoves: true });
+    expect(trial.faults).toMatchObject([{ nodes: ['n2'] }, { from: ['n1', 'n2'] }]);
+  });
+
+  test.each([
+    ['the jitter has gone', 'eventually', ({ noise }) => noise !== undefined],
+    ['another is milder', 'eventually', ({ faults }) => faults[0].kind === 'pause'],
+    ['another is shorter, for an SLO', 'slo', ({ faults }) => faults[0].for < ms(500)],
+  ])('removes a fault that is unnecessary once %s', (_, kind, isEnough) => {
+    const runs = runsWhere((trial) => needs('2')(trial) && (needs('4')(trial) || isEnough(trial)), kind);
+    expect(nodesOf(shrunk({}, runs).trial)).toBe('2');
+  });
+
+  test('has a further round if the faults have changed, in which more can be weakened', () => {
+    const fails = (trial) =>
+      needs('24')(trial) && (trial.faults[0].kind === 'crash' || trial.faults.at(-1).kind === 'pause');
+    const { trial } = shrunk({}, runsWhere(fails, 'eventually'));
+    expect(trial.faults.map(({ kind }) => kind)).toEqual(['pause', 'pause']);
+  });
+
+  test('has a single round for a single fault', () => {
+    const { trial } = shrunk({}, runsWhere(needs('2'), 'eventually'));
+    // One round shortens it twice to a 64th, which is far above the minimum of one millisecond.
+    const long = shrink(runsWhere(needs('2'), 'eventually'), trialOf([down(2, s(1), s(8.192))]), { property });
+    expect([trial.faults[0].for, long.trial.faults[0].for]).toEqual([ms(1), ms(2)]);
+  });
+
+  test('ends with round times, and with a run of the usual length', () => {
+    const given = trialOf([down(2, ms(3_456), ms(1_234))], { seed: extendedBy('seed', s(5)) });
+    const runs = runsWhere(({ faults }) => faults[0]?.for >= ms(950), 'eventually');
+    expect(shrink(runs, given, { property }).trial).toMatchObject({ seed: 'seed', faults: [{ at: s(3), for: s(1) }] });
+  });
+
+  test.each([
+    [undefined, 1],
+    [{ isFinalState: true }, 3],
+  ])('of a failure with the witness %j keeps %i request sequences', (witness, count) => {
+    const sequences = ['a', 'b', 'c'].map((name) => ({ name, steps: [] }));
+    const { trial } = shrunk({}, showing(needs('2'), { witness, sequences }));
+    expect(trial.sequences ?? sequences).toHaveLength(count);
+  });
+
+  test.each([
+    [{ isConfirmedLater: true }, s(20), {}, true],
+    [{ isConfirmedLater: true }, s(20), { fixed: ['seed'] }, false],
+    [{ isConfirmedLater: true }, undefined, {}, false],
+    [{}, s(20), {}, false],
+  ])('outlasts a dead connection only if that confirms the failure: %#', (witness, connectionsDueAt, options, does) => {
+    const runs = showing(needs('2'), { witness, connectionsDueAt, engine: { events: 1, reached: s(12) } });
+    // The run ends 70 s after the connection is due.
+    expect(shrunk(options, runs).trial.seed).toBe(does ? extendedBy('seed', s(20 + 70 - 12)) : 'seed');
+  });
+
+  test('keeps the jitter of a run that ends with an error, which a command line must repeat', () => {
+    const runs = runsWhere(never);
+    const passing = runs.of;
+    runs.of = (trial) => (needs('2')(trial) ? { error: 'boom', broken: property } : passing(trial));
+    const { trial, error } = shrunk({}, runs);
+    expect([nodesOf(trial), trial.noise, error]).toEqual(['2', undefined, 'boom']);
+  });
+
+  test('turns no crash into a pause that the scenario excludes', () => {
+    const keptWith = (limits) => shrunk({}, showing(needs('2'), {}, 'eventually', limitedTo(limits))).trial.faults[0];
+    const all = [{ maxPause: '10ms' }, { kinds: ['crash'] }, { maxPause: '1s' }];
+    expect(all.map((limits) => keptWith(limits).kind)).toEqual(['crash', 'crash', 'pause']);
   });
 });
 
@@ -158,6 +291,42 @@ describe('a regression test', () => {
     expect(find((trial) => Boolean(isSimple(trial)), fields)).toMatch(reason);
     const other = find((trial) => Boolean(isSimple(trial)) || needs('24')(trial), fields);
     expect(other).toEqual({ faults: '24', differsBecause: expect.stringMatching(reason) });
+  });
+
+  const simple = { shrunk: { ...shrunk, noise: 'nominal' } };
+
+  test('keeps the scenario’s own seed implicit, and runs no candidate twice', () => {
+    const own = { ...shrunk, seed: pair.seed };
+    expect(find(always, { shrunk: own, isQuick: true })).toEqual({ faults: '2' });
+    const tried = [];
+    find((trial) => (tried.push(trial), false), { shrunk: own, budget: 0 });
+    expect(tried.filter(({ seed, params }) => seed === pair.seed && params.nodes === 6)).toHaveLength(1);
+  });
+
+  test('has only the numeric parameters that shrinking has changed', () => {
+    const fails = ({ params }) => params.nodes === 2;
+    const scenario = { ...pair, params: { ...pair.params, same: pair.params.nodes } };
+    const failure = { drawn: { ...five, params: { nodes: 6, same: 3 } }, budget: 0 };
+    const fewer = { ...shrunk, params: { nodes: 2, same: 3 } };
+    const tests = new RegressionTests(runsWhere(fails, 'always', { scenario }), { property });
+    expect(tests.find({ ...failure, shrunk: fewer }, never).params).toEqual({ nodes: 2 });
+  });
+
+  test.each([
+    ['at once from the faults that have remained', '2', 3, '2'],
+    ['from all generated faults if it has no runs to shrink them', '24', 0, '12345'],
+  ])('with other faults starts %s', (_, needed, budget, expected) => {
+    const isLong = ({ faults }) => faults[0].for === s(1);
+    const short = { shrunk: trialOf([down(1), down(2, s(2), ms(1))], { noise: 'nominal' }), budget };
+    short.shrunk.faults = short.shrunk.faults.slice(1);
+    const fails = (trial) => trial.noise !== undefined || (needs(needed)(trial) && isLong(trial));
+    expect(find(fails, short).faults).toBe(expected);
+  });
+
+  test('is missing if the search stops while it shrinks again', () => {
+    let hasBegun = false;
+    const fails = (trial) => ((hasBegun ||= trial === five), trial.noise !== undefined || needs('24')(trial));
+    expect(find(fails, simple, { stop: () => hasBegun })).toMatch(/search ended/);
   });
 
   const verdicts = [

@@ -1,27 +1,35 @@
 /** Each pass of the shrinker, against a failure whose condition is a plain function of the trial. */
 import { describe, expect, test } from '@jest/globals';
 import { clockDrift, clockOffset, correlated, crash, destroy, kill, loss, pause } from '../../sim/index.ts';
-import { ms, s } from '../../sim/index.ts';
+import { clockFreeze, ms, parseSchedule, s } from '../../sim/index.ts';
 import { extendedBy } from '../../sim/base/run-seed.ts';
+import { knownTargets } from '../../sim/faults/core/targets.ts';
+import { topologyOf } from '../../sim/run/topology-of.ts';
 import { FaultBounds } from '../../sim/search/shrinking/fault-bounds.ts';
 import { leastTiming, timingNeeds } from '../../sim/search/shrinking/least-timing.ts';
 import * as likely from '../../sim/search/shrinking/likely-faults.ts';
 import { softenFaults } from '../../sim/search/shrinking/mildest.ts';
 import { shrinkChoices } from '../../sim/search/shrinking/minimise-choices.ts';
-import { roundTimes, shortenFaults, weakenFaults } from '../../sim/search/shrinking/minimise-faults.ts';
-import { dropExtension, dropSequences, flattenNoise, removeNodes } from '../../sim/search/shrinking/minimise-world.ts';
+import { removeFaults, roundTimes, shortenFaults, weakenFaults } from '../../sim/search/shrinking/minimise-faults.ts';
+import {
+  dropExtension,
+  dropSequences,
+  flattenNoise,
+  pruned,
+  removeNodes,
+} from '../../sim/search/shrinking/minimise-world.ts';
 import { isSafetyFailure, necessityOf } from '../../sim/search/shrinking/necessity.ts';
 import { findFaultless, tryOtherSeeds } from '../../sim/search/shrinking/other-seeds.ts';
 import { ShrinkState } from '../../sim/search/shrinking/shrink-state.ts';
 import { StepNames } from '../../sim/search/shrinking/step-names.ts';
 import { removeUnnecessaryFaults } from '../../sim/search/shrinking/unnecessary-faults.ts';
 import { Oracle } from '../../sim/search/trials/oracle.ts';
-import { always, down, endOf, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
+import { always, down, endOf, limitedTo, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
 import { pair } from './toy-designs.ts';
 
 /** Applies a pass, and returns the trial that it keeps, with all that it has tried. */
-function after(pass, trial, fails, { reanchoring, fixed } = {}) {
-  const runs = runsWhere(fails);
+function after(pass, trial, fails, { reanchoring, fixed, scenario } = {}) {
+  const runs = runsWhere(fails, 'always', { scenario });
   const m = new ShrinkState(new Oracle(runs, { property, budget: 1_000 }), trial, reanchoring, fixed);
   pass(m);
   return { ...m.trial, tried: runs.tried, steps: m.kept };
@@ -97,11 +105,30 @@ describe('times', () => {
   });
 
   test.each([
-    [s(3), true],
-    [s(11.9), false],
-  ])('a run with a fault at %i µs returns to its usual length: %s', (at, isUsual) => {
-    const { seed } = after(dropExtension, trialOf([down(1, at)], { seed: extendedBy('seed', s(10)) }), always);
+    [s(2), s(6), true],
+    [s(2) - 1, s(1), false],
+    [s(7), s(1) + 1, false],
+    [s(8), undefined, true],
+  ])('a run with a fault at %i for %s µs returns to its usual length: %s', (at, length, isUsual) => {
+    const fault = crash({ node: 'n1', at, ...(length && { for: length }) });
+    const scenario = limitedTo({ quietBefore: '2s', quietAfter: '4s' });
+    const { seed } = after(dropExtension, trialOf([fault], { seed: extendedBy('seed', s(10)) }), always, { scenario });
     expect(seed === 'seed').toBe(isUsual);
+  });
+
+  test('for an SLO, an endless fault gets an end or a later start, and an instantaneous one stays', () => {
+    const soften = (fault, fails) => after((m) => softenFaults(m, false), trialOf([fault]), fails).faults[0];
+    const endless = pause({ node: 'n1', at: s(2) });
+    expect(soften(endless, covers(s(2), s(3))).for).toBeLessThan(s(1.12));
+    expect(soften(endless, covers(s(11), Infinity)).at).toBeGreaterThan(s(10.88));
+    const destroyed = soften(destroy({ node: 'n1', at: s(2) }), ({ faults }) => faults[0].kind === 'destroy');
+    expect([destroyed.at, destroyed.for]).toEqual([s(2), undefined]);
+  });
+
+  test('for an SLO, a fault is halved if it cannot lose just a tenth, and is rounded only in the first pass', () => {
+    const trial = trialOf([pause({ node: 'n1', at: ms(1_234), for: s(8) })]);
+    const fails = ({ faults: [fault] }) => fault.at <= ms(1_234) && (fault.for === s(8) || fault.for === s(4));
+    expect(after((m) => softenFaults(m, false), trial, fails).faults).toMatchObject([{ at: ms(1_234), for: s(4) }]);
   });
 });
 
@@ -196,12 +223,14 @@ describe('guesses', () => {
 
 describe('other seeds', () => {
   const four = [1, 2, 3, 4].map((n) => down(n));
-  const lucky = (needed) => (trial) => trial.seed === 'seed~6' && needs(needed)(trial);
+  const lucky = (needed) => (trial) => trial.seed.endsWith('~6') && needs(needed)(trial);
 
   test.each([
     ['one fault', trialOf(four), '3', '3'],
     ['two faults', trialOf(four.slice(0, 3)), '13', '13'],
     ['nothing if few faults are left', trialOf(four.slice(0, 2)), '1', '12'],
+    ['a short storm', trialOf(four.slice(0, 3), { seed: '1/storm1' }), '3', '3'],
+    ['nothing in a long storm', trialOf(four, { seed: '1/storm1' }), '3', '1234'],
     ['nothing once operations are limited', trialOf(four, { limited: {} }), '3', '1234'],
   ])('are tried with %s', (_, trial, needed, expected) => {
     expect(nodesOf(after(tryOtherSeeds, trial, lucky(needed)))).toBe(expected);
@@ -390,6 +419,24 @@ describe('the choices of an exercise', () => {
       numbered([use({ ends: 1 })]),
     ],
     [
+      'calls that take turns go in pairs',
+      numbered(Array(12).fill(use())),
+      (calls) => calls.length >= 6 && calls.length % 2 === 0,
+      numbered(Array(6).fill(use())),
+    ],
+    [
+      'calls lose their gaps together',
+      numbered([use({ gap: 3 }), use({ key: 'a' }), use({ gap: 3 })]),
+      ([a, b, c]) => c !== undefined && a.gap === c.gap && b.key === 'a',
+      numbered([use(), use({ key: 'a' }), use()]),
+    ],
+    [
+      'a number in the name of a fake stays if it is no call',
+      { 'call 4': use(), 'get(77) #1': { fails: true } },
+      (calls, all) => calls.length > 0 && Object.values(all).some(({ fails }) => fails),
+      { 'call 1': use(), 'get(77) #1': { fails: true } },
+    ],
+    [
       'many calls become a plain burst',
       { ...numbered(Array.from({ length: 40 }, (_, at) => use({ at }))), 'task() #2': { wait: 70 } },
       (calls, all) => calls.length >= 19 && 'task() #2' in all,
@@ -406,4 +453,110 @@ describe('the choices of an exercise', () => {
     });
     expect(shrunk({ 'call 1': use() }, fails)).toBeUndefined();
   });
+});
+
+describe('the limits of the scenario', () => {
+  const permanent = trialOf(parseSchedule([{ kind: 'stall', node: 'n1', at: '1s', stays: true }]));
+  const healing = trialOf(parseSchedule([{ kind: 'stall', node: 'n1', at: '1s', for: '1s' }]));
+
+  test.each([
+    [permanent, ['pause'], 'stall'],
+    [permanent, ['crash'], 'pause'],
+    [healing, ['pause'], 'pause'],
+  ])('keep a permanent fault from a kind that must heal: %#', (trial, mustHeal, kind) => {
+    expect(after(weakenFaults, trial, always, { scenario: limitedTo({ mustHeal }) }).faults[0].kind).toBe(kind);
+  });
+
+  test('do not keep a given fault that already exceeds them from being shrunk', () => {
+    const trial = trialOf([pause({ node: 'n1', at: s(1), for: s(8) })]);
+    const scenario = limitedTo({ maxPause: '1ms', kinds: ['crash'] });
+    expect(after(shortenFaults, trial, always, { scenario }).faults[0].for).toBeLessThan(s(1));
+  });
+
+  test.each([
+    ['n3', s(3), true],
+    ['n1', s(3), true],
+    ['n2', s(3), false],
+    ['n3', s(2), true],
+    ['n3', s(2) - 1, false],
+    ['n3', s(7), true],
+    ['n3', s(7) + 1, false],
+  ])('admit a fault that moves to %s at %i µs: %s', (node, at, isAdmitted) => {
+    const before = trialOf([down(1, s(4))]);
+    const bounds = new FaultBounds(limitedTo({ spare: ['n1', 'n2'], quietBefore: '2s', quietAfter: '4s' }), before);
+    expect(bounds.admit([{ ...before.faults[0], node, at }], before.faults)).toBe(isAdmitted);
+  });
+});
+
+test('a candidate outside the bounds takes no run, and one that passes is kept where its steps have moved', () => {
+  const trial = trialOf([down(1), down(2)]);
+  const moved = trialOf([down(2, s(5))]);
+  const dropFirst = (m) => m.acceptFaults('faults', trial.faults.slice(1));
+  const reanchoring = (isAdmitted) => ({ bounds: { admit: () => isAdmitted }, retry: () => moved });
+  expect(after(dropFirst, trial, always, { reanchoring: reanchoring(false) })).toMatchObject({ ...trial, tried: [] });
+  expect(after(dropFirst, trial, () => false, { reanchoring: reanchoring(true) }).faults).toEqual(moved.faults);
+});
+
+test('an earlier trial is restored with its nodes and its steps', () => {
+  const trial = trialOf([down(1)]);
+  const counts = [];
+  const pass = (m) => {
+    removeNodes(m);
+    counts.push(m.nodeNames.length);
+    m.restore(trial, { time: 1 });
+    counts.push(m.nodeNames.length);
+  };
+  const { params, steps } = after(pass, trial, always);
+  expect([counts, params, steps]).toEqual([[2, 6], { nodes: 6 }, { time: 1 }]);
+});
+
+test.each([
+  [{ kind: 'loss', probability: 1, from: ['n1', 'n3'], to: '*' }, [{ from: ['n1'], to: '*' }]],
+  [{ kind: 'loss', probability: 1, from: ['n1'], to: ['n3'] }, []],
+  [{ kind: 'partition', groups: [['n1', 'n4'], ['n3'], ['*']] }, [{ groups: [['n1'], ['*']] }]],
+  [{ kind: 'partition-partial', pairs: ['n2', 'n3'].map((id) => ['n1', id]) }, [{ pairs: [['n1', 'n2']] }]],
+])('with two nodes left, %j becomes %j', (fault, expected) => {
+  const known = knownTargets(topologyOf(pair, { nodes: 2 }).nodes);
+  expect(pruned(parseSchedule([{ ...fault, at: '1s', for: '1s' }]), known)).toMatchObject(expected);
+});
+
+test.each([
+  ['removeFaults', removeFaults],
+  ['trimFaults', likely.trimFaults],
+  ['isolateTrigger', likely.isolateTrigger],
+])('%s finds one fault among 64 in a logarithmic number of runs', (_, pass) => {
+  const trial = trialOf(Array.from({ length: 64 }, (_, i) => down(i === 2 ? 2 : 1, i * ms(100), ms(50))));
+  const kept = after(pass, trial, needs('2'));
+  expect([nodesOf(kept), kept.tried.length < 16]).toEqual(['2', true]);
+});
+
+test('the last faults are kept with those that are still active', () => {
+  const stays = { ...crash({ node: 'n1', at: 0 }), stays: true };
+  const trial = trialOf([stays, destroy({ node: 'n2', at: s(1) }), down(3, s(2), s(3)), down(4, s(5)), down(5, s(7))]);
+  expect(nodesOf(after((m) => likely.keepLastFaults(m, 2), trial, needs('5')))).toBe('1345');
+});
+
+test('a wall clock that freezes needs only skew, and any other frozen clock drift', () => {
+  const needsOf = (clock) => {
+    const runs = runsWhere(({ faults }) => faults[0]?.for >= s(1));
+    const trial = trialOf([clockFreeze({ node: 'n1', clock, at: s(1), for: s(4) })]);
+    return timingNeeds(runs, trial, { property }).map(({ kind }) => kind);
+  };
+  expect(['wall', 'monotonic', 'both'].map(needsOf)).toEqual([['skew'], ['drift'], ['skew', 'drift']]);
+});
+
+test.each([
+  ['its own kind of violation', 'a', [{ without: 'other failure', hasSameCheck: true }]],
+  ['any kind', undefined, [{ without: 'still fails' }]],
+])('the necessity table for %s tells another violation of the same check apart', (_, way, expected) => {
+  const runs = runsWhere(always, 'eventually', { details: () => ({ witness: { subject: 'b' } }) });
+  const rows = necessityOf(runs, trialOf([down(1)]), { property, way: way && `: ${way}` });
+  expect(rows.map(({ without, hasSameCheck }) => ({ without, hasSameCheck }))).toEqual(expected);
+});
+
+test('an unnecessary fault goes with all operations, if the remaining ones decide nothing without it', () => {
+  const fails = (trial) => needs('2')(trial) && (trial.limited === undefined || needs('1')(trial) || 'undecided');
+  const given = { trial: trialOf([down(1), down(2)], { limited: {} }), steps: {} };
+  const { minimised, table } = removeUnnecessaryFaults(runsWhere(fails), given, { property }, () => false);
+  expect([nodesOf(minimised.trial), minimised.trial.limited, table.length]).toEqual(['2', undefined, 1]);
 });

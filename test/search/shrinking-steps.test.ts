@@ -8,6 +8,7 @@ import { removeChunks } from '../../sim/search/shrinking/messages.ts';
 import { weakerDistribution, weakerNumber } from '../../sim/search/shrinking/weaken-number.ts';
 import { fewerTargets, otherKinds, weakerThan } from '../../sim/search/shrinking/weaken.ts';
 
+const constant = (value) => ({ kind: 'constant', value });
 const upTo = (length) => Array.from({ length }, (_, i) => i);
 
 describe('removeChunks', () => {
@@ -54,11 +55,27 @@ test.each([
   expect(runs).toBeLessThanOrEqual(most);
 });
 
+test('ddmin offers only smaller subsets, and no single item of its result can go, whatever the predicate', () =>
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 24 }), fc.func(fc.boolean()), (length, isFailing) => {
+      let smallest = length;
+      const fails = (rest) => rest.length > 0 && isFailing(rest);
+      const kept = ddmin(upTo(length), (rest) => {
+        if (rest.length >= smallest) throw new Error(`${rest} is no smaller`);
+        if (fails(rest)) smallest = rest.length;
+        return fails(rest);
+      });
+      expect(kept.filter((_, i) => fails(kept.toSpliced(i, 1)))).toEqual([]);
+    }),
+  ));
+
 test.each([
   [5, 5, { tries: 9 }, []],
   [0, 64, { tries: 3 }, [0, 32, 48]],
   [0, 64, { tries: 9, grain: 10 }, [0, 30, 40, 50]],
   [36, 38, { tries: 9 }, [36, 37]],
+  [41, 49, { tries: 9, grain: 7 }, [41, 42]],
+  [40, 48, { tries: 9, grain: 5 }, [40]],
   [38, 44, { tries: 9, grain: 5 }, [38, 40]],
 ])('a bisection from %i to %i with %j tries only %j', (low, high, halving, expected) => {
   const tried = [];
@@ -76,6 +93,7 @@ test.each([
   [-12_345, 'shift', -6_200],
   [1_999, 'duration', undefined],
   [25, 'ppm', 13],
+  [25, 'law', undefined],
   [1_234, 'rate', 2_500],
   [9e8, 'rate', 1e9],
   [1e9, 'rate', undefined],
@@ -87,6 +105,9 @@ test.each([
   ['constant', (n) => ({ kind: 'constant', value: n })],
   ['Erlang', (n) => ({ kind: 'erlang', mean: n, k: 1_000 })],
   ['uniform', (n) => ({ kind: 'uniform', min: n / 2, max: n })],
+  ['empirical', (n) => ({ kind: 'empirical', points: [0, 1].map((quantile) => [quantile, quantile * n]) })],
+  ['shifted', (n) => ({ kind: 'shifted', by: n / 2, of: { kind: 'constant', value: n } })],
+  ['mixed', (n) => ({ kind: 'mixture', parts: [0, n].map((value) => ({ weight: 2_000, of: constant(value) })) })],
 ])('the %s distribution is scaled until its longest time is below a millisecond', (_, of) => {
   expect([2_000, 1_996].map((n) => weakerDistribution(of(n), 0.5))).toEqual([of(1_000), undefined]);
 });
@@ -121,6 +142,8 @@ test.each([
   [{ kind: 'partition-partial', pairs: ['b', 'c'].map((id) => ['a', id]) }, []],
   [{ kind: 'clog', ...ENDS }, [{ ...DELAY, ...ENDS }]],
   [{ kind: 'clog', nodes: ['a'] }, []],
+  [{ kind: 'clog', to: ['b'] }, [{ ...DELAY, from: '*', to: ['b'] }]],
+  [{ kind: 'clog', from: ['a'] }, [{ ...DELAY, from: ['a'], to: '*' }]],
   [{ kind: 'split-writes', ...ENDS }, []],
   [{ kind: 'split-writes', ...ENDS, reset: true }, [{ kind: 'split-writes', ...ENDS }]],
   [on('clock-freeze', { clock: 'both' }), [{ clock: 'wall' }, { clock: 'monotonic' }]],

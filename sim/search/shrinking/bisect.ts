@@ -28,7 +28,7 @@ export function smallestAccepted(
   let accepted = high;
   for (let i = 1; i < tries && accepted - rejected > grain; i++) {
     const middle = whole((rejected + accepted) / 2, grain);
-    if (middle <= rejected || middle >= accepted) break;
+    if (middle <= rejected) break;
     if (accept(middle)) accepted = middle;
     else rejected = middle;
   }

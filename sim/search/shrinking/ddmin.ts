@@ -14,7 +14,7 @@ export function ddmin<T>(items: readonly T[], fails: (subset: readonly T[]) => b
   while (kept.length >= 2) {
     const chunks = split(kept, parts);
     const fewer =
-      chunks.find((chunk) => chunk.length < kept.length && fails(chunk)) ??
+      chunks.find((chunk) => fails(chunk)) ??
       (parts === 2 ? undefined : chunks.map((chunk) => without(kept, chunk)).find((rest) => fails(rest)));
     if (fewer !== undefined) {
       parts = fewer.length <= kept.length / parts + 1 ? 2 : Math.max(2, parts - 1);
@@ -28,10 +28,10 @@ export function ddmin<T>(items: readonly T[], fails: (subset: readonly T[]) => b
   return kept;
 }
 
+/** No part is empty, because there are never more parts than items. */
 function split<T>(items: readonly T[], parts: number): readonly T[][] {
   const size = items.length / parts;
-  const chunks = Array.from({ length: parts }, (_, i) => items.slice(Math.round(i * size), Math.round((i + 1) * size)));
-  return chunks.filter((chunk) => chunk.length > 0);
+  return Array.from({ length: parts }, (_, i) => items.slice(Math.round(i * size), Math.round((i + 1) * size)));
 }
 
 const without = <T>(items: readonly T[], chunk: readonly T[]): readonly T[] =>

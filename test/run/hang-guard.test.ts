@@ -1,0 +1,113 @@
+/** The guard against endless loops, around a stub of a world. No outcome depends on the speed of the host. */
+import { AsyncLocalStorage, AsyncResource, executionAsyncId } from 'node:async_hooks';
+import { expect, test } from '@jest/globals';
+import { hangGuardOf } from '../../sim/run/hangs/hang-guard.ts';
+import { hostTime, inOwnAsyncContext, returnsWithin } from '../../sim/run/hangs/interrupt.ts';
+import { hangsOf } from '../../sim/run/hangs/known-hangs.ts';
+
+const HOUR_MS = 3_600_000;
+const custom = { guard: {}, actor: { spec: {} } };
+
+function worldOf(fields, hasCustomActors = true) {
+  const booted = [];
+  return {
+    booted,
+    now: 0,
+    nodes: [custom],
+    cleanUps: [],
+    booting: { id: 'w', role: 'worker' },
+    guards: { hasCustomActors, host: { site: () => new Error() } },
+    start: () => booted.push('at once'),
+    *bootEach() {
+      for (const id of 'ab') yield booted.push(id);
+    },
+    ...fields,
+  };
+}
+
+const guardOf = (world, eventTimeout = '1h', scenario = {}) =>
+  hangGuardOf(world, { scenario, seed: 'my-seed', params: {}, limits: { eventTimeout } });
+
+// oxlint-disable-next-line require-yield -- It is a single slice.
+function* once(act) {
+  return act();
+}
+
+function spin() {
+  for (;;);
+}
+
+function busyFor(ms) {
+  for (const end = hostTime() + ms; hostTime() < end;);
+}
+
+const PROGRAM = { spec: { process: {} } };
+
+test.each([
+  ['custom actors and a model', [custom, { actor: { spec: {} } }], true, ['a', 'b']],
+  ['a custom actor that only looks like a program', [{ ...custom, actor: PROGRAM }], true, ['a', 'b']],
+  ['only models', [], false, ['at once']],
+  ['a program', [custom, { actor: PROGRAM }], true, ['at once']],
+])('a world with %s is timed only if it can hang and be interrupted', (_, nodes, hasCustomActors, booted) => {
+  const world = worldOf({ nodes }, hasCustomActors);
+  const guard = guardOf(world);
+  guard.run(guard.boot());
+  expect([world.booted, guard.isSliceOver === undefined]).toEqual([booted, booted.length === 1]);
+});
+
+test('a run continues over its slices, and remembers its longest event', () => {
+  const scenario = {};
+  const guard = guardOf(worldOf(), '1h', scenario);
+  const ends = [];
+  function* slices() {
+    for (const ms of [3, 0]) yield ends.push((busyFor(ms), guard.isSliceOver()));
+    return 'done';
+  }
+  const before = hostTime();
+  expect([guard.run(slices()), ends]).toEqual(['done', [false, false]]);
+  expect(hangsOf(scenario).longestMs).toBeGreaterThanOrEqual(3);
+  expect(hangsOf(scenario).longestMs).toBeLessThanOrEqual(hostTime() - before);
+});
+
+test('an interrupted run names its event, and cleans up the runs inside it, the last step first', () => {
+  const cleaned = [];
+  let hasLooped = false;
+  const cleaning = (...names) => worldOf({ cleanUps: names.map((name) => () => cleaned.push(name)) });
+  const nested = (world, act) => () => guardOf(world).run(once(act));
+  const inner = nested(
+    cleaning('a', 'b'),
+    nested(cleaning('c'), () => ((hasLooped = true), spin())),
+  );
+  const act = () => (nested(cleaning('finished'), () => {})(), inner());
+  const guard = guardOf(cleaning('own'), '150ms');
+  expect(() => guard.run(once(act))).toThrow(/^w \(worker\), booting.*within 150 ?ms.*my-seed/);
+  // A slow host can be interrupted before the inner runs have started.
+  if (hasLooped) expect(cleaned).toEqual(['c', 'b', 'a']);
+});
+
+test('after a hang, a slow event elsewhere is interrupted early, which only raises the next timeout', () => {
+  const scenario = {};
+  const hangs = hangsOf(scenario);
+  hangs.add('earlier', [{ text: 'elsewhere.ts:1' }], HOUR_MS);
+  const before = hangs.timeoutMs(HOUR_MS);
+  expect(() => guardOf(worldOf(), '1h', scenario).run(once(spin))).toThrow(/was interrupted after/);
+  expect(hangs.timeoutMs(HOUR_MS)).toBeGreaterThan(before);
+});
+
+test('work with a timeout returns, throws what it throws, or is interrupted', () => {
+  const throwing = () => {
+    throw Object.assign(new Error('own'), { code: 'ERR_SCRIPT_EXECUTION_TIMEOUT' });
+  };
+  expect([returnsWithin(Infinity, () => {}), returnsWithin(0.5, spin)]).toEqual([true, false]);
+  expect(() => returnsWithin(HOUR_MS, throwing)).toThrow('own');
+});
+
+test('work in its own async context gets that context’s id, and leaves no store behind', () => {
+  const storage = new AsyncLocalStorage();
+  const seen = new AsyncResource('test').runInAsyncScope(() => {
+    const isOwn = inOwnAsyncContext((id) => (storage.enterWith('inner'), id === executionAsyncId()));
+    return [isOwn, storage.getStore()];
+  });
+  storage.disable();
+  expect(seen).toEqual([true, undefined]);
+});
