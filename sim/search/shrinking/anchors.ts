@@ -32,9 +32,9 @@ export const endOf = ({ at, for: length }: Fault): Micros | undefined =>
 
 /** The steps of one trial, up to the end of its last fault. Creating it takes one run. */
 export class Anchors {
-  readonly steps: NodeStep[] = [];
   /** The ids of the faults whose node had unsynced writes when they started. */
   readonly unsynced = new Set<string>();
+  private readonly steps: NodeStep[] = [];
   private readonly faults: FaultSchedule;
   private nodes: readonly Node[] = [];
   private readonly names = new StepNames();

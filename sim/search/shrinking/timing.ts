@@ -69,14 +69,8 @@ function timingText(fault: Fault, { step, action }: Anchor, anchors: Anchors): s
   const text = `right after ${isOwn ? 'it' : step.node.id} ${actionText(verb, name, peer?.id)}`;
   if (FAULT_TRAITS[fault.kind].losesWrites && anchors.unsynced.has(fault.id))
     return `${text}, while ${isOwn ? 'it' : anchors.targetsOf(fault)[0]} had unsynced writes`;
-  const arrival = verb === 'sends' ? 'receives' : verb === 'replies' || verb === 'rejects' ? 'resumes' : undefined;
-  if (arrival === undefined || peer === undefined || !anchors.targetsOf(fault).includes(peer.id)) return text;
-  const hasArrived = anchors.steps.some(
-    ({ at, node, actions }) =>
-      node === peer &&
-      at >= step.at &&
-      at < fault.at &&
-      actions.some((one) => one.verb === arrival && one.name === name && one.peer === step.node),
-  );
-  return hasArrived ? text : `${text} and before the ${verb === 'sends' ? 'message' : 'response'} arrived`;
+  const isSent = verb === 'sends' || verb === 'replies' || verb === 'rejects';
+  if (!isSent || peer === undefined || !anchors.targetsOf(fault).includes(peer.id)) return text;
+  // The peer is a target, so an arrival before the fault would itself be the anchor.
+  return `${text} and before the ${verb === 'sends' ? 'message' : 'response'} arrived`;
 }
