@@ -259,3 +259,13 @@ test('a scenario gets only its own entries of the known file', () => {
   expect(readKnownFindings(one, []).entries).toMatchObject([{ check: 'c', count: 0 }]);
   expect(acceptedWarnings({ ...one, file: join(newFolder(), 'a.ts') })).toEqual([]);
 });
+
+test.each(['utf8', 'utf16le'])('%s is decoded wherever its chunks end, and its errors name the file', (encoding) => {
+  const bytes = Buffer.from('\ufeffé€\n', encoding);
+  for (let end = 3; end < bytes.length; end++) {
+    const decoding = new TextDecoding('history.txt', 'input');
+    expect(decoding.text(bytes.subarray(0, end), false) + decoding.text(bytes.subarray(end), true)).toBe('é€\n');
+  }
+  const error = expect.objectContaining({ field: 'input', value: 'history.txt' });
+  expect(() => decoded(bytes.subarray(0, -3), 'history.txt', 'input')).toThrow(error);
+});

@@ -1,7 +1,9 @@
 /** The runs that a report needs, and its links to other reports. */
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { keptRecording, recordAgain, recordedReplay, recordedRun } from '../../harness/pages/recordings.ts';
 import { plannedReports, relatedReports } from '../../harness/pages/related-reports.ts';
 import { repeatForPage, runForPage, writeRunReport, writeSuite } from '../../harness/pages/write-reports.ts';
@@ -150,6 +152,16 @@ describe('the report of a finding', () => {
     expect(readFileSync(entry.pagePath.replace(/html$/, 'json'), 'utf8')).toContain('"met":false');
   });
 
+  test('of programs reuses their recording, and counts the same runs with and without it', () => {
+    const one = { scenario, bundle: pathToFileURL(inPackage('dist/programs/index.js')).href };
+    const options = { ...FAILS, seed: 'programs' };
+    const finding = findingOf(run(scenario, options));
+    const countOf = (loaded) => reported(finding, loaded).runsByPurpose.report.runs;
+    const first = countOf(one);
+    recordedRun(scenario, options);
+    expect([countOf(one), first < countOf({ scenario })]).toEqual([first, true]);
+  });
+
   test('is left out without a repro', () => {
     expect(reported({ property }, { scenario })).toStrictEqual({ finding: { property }, replayCommand: 'replay' });
   });
@@ -168,4 +180,13 @@ describe('the report of a finding', () => {
     expect(missing(new Error('boom'))).toEqual({ hasDiverged: false, evidence });
     expect(() => missing(new ConfigError('output', 'x', 'a writable path'))).toThrow(ConfigError);
   });
+});
+
+test.each([
+  ['a quick report, which finds it in the browser', FAILS, { kind: 'quick' }],
+  ['a run that has held', { params: { gap: '25ms' } }, {}],
+  ['a run without faults', { params: { ...FAILS.params, faulty: false } }, {}],
+])('the necessity of faults is left out of %s', (_, options, place) => {
+  const files = write(run(scenario, options), { name: undefined, ...place }, { scenario, pageScript: 'script' });
+  expect(files['toy-toy.json']).not.toContain('"necessity"');
 });

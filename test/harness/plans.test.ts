@@ -149,6 +149,7 @@ test('a folder stands for its repros of failures of the scenario', () => {
 });
 
 test.each([
+  ['a missing file', () => ({}), 'a', /no such file/],
   ['an empty folder', () => ({}), '.', /a folder with a repro/],
   ['a damaged repro in a folder', () => ({ 'a.repro.json': {}, 'b.json': failing() }), '.', /a\.repro\.json/],
   ['a run that has held', () => ({ a: failing({ status: 'held', violated: [] }) }), 'a', /violated no check/],

@@ -1,10 +1,10 @@
 /** The files that a search writes, and how they are read, moved and merged. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { DivergenceWatch } from '../../harness/search/divergence-watch.ts';
 import { planInProcess, searchInProcess } from '../../harness/search/in-process.ts';
-import { ResultFiles, runCommand } from '../../harness/search/result-files.ts';
+import { failureKey, ResultFiles, runCommand } from '../../harness/search/result-files.ts';
 import { MAX_WARNINGS, RunObserver } from '../../harness/search/run-observer.ts';
 import {
   mergeSearchFiles,
@@ -280,7 +280,8 @@ test('a search that generates no faults reports no gaps in them, and no restrict
     [undefined, 0, ['r'], undefined],
     [undefined, 0, undefined, true],
   ]);
-  expect(searchFileOf({ summary, record: RECORD }, plan, '.').record).toEqual(RECORD);
+  const extras = { record: RECORD, determinism: { checked: 1, diverged: [] } };
+  expect(searchFileOf({ summary, ...extras }, plan, '.')).toMatchObject(extras);
 });
 
 test('a warning about work has a command only if the scenario is available', () => {
@@ -296,4 +297,58 @@ test('the warning of an experiment gets its repro, which is the last one if ther
   const warned = { ...file, name: 's', findings: [], experiments: { warnings: [{ ...finding, index: 0 }] } };
   expect(new ResultFiles(join(folder, 's.json'), one).write(warned).warnings).toMatchObject([{ base: 's_0' }]);
   expect(readdirSync(folder).sort()).toEqual(['last.repro.json', 's.json', 's_0.repro.json']);
+});
+
+test('the proofs of two experiments are different failures', () => {
+  const proofs = [0, 1].map((suspect) => ({ ...finding, experiment: { oracle: 'race', batch: 0, suspect } }));
+  expect(new Set([finding, ...proofs].map(failureKey)).size).toBe(3);
+});
+
+test('a search in a test starts from a repro, and its time limit ends it only after the first schedule', () => {
+  const searched = (args) => {
+    const fixed = { gap: '25ms', limit: '1000' };
+    return searchInProcess(planInProcess(toyScenario, { seed: '1', params: fixed, out: newFolder(), ...args }), String);
+  };
+  const from = [join(plan.out, 'last.repro.json')];
+  expect(searched({ from, schedules: 2, time: '1h' }).summary).toMatchObject({ from, schedules: 2 });
+  expect(searched({ schedules: 9, time: '1us' }).summary.schedules).toBe(1);
+});
+
+test('a search file keeps its flags when it is read', () => {
+  const route = { route: 'POST /', isWrite: true, sent: 1, succeeded: 1 };
+  const sessions = { load: 'l', sessions: 1, loggedIn: 1, mostReached: 1, hasObservedRoutes: true, advice: [] };
+  const warning = { code: 'server-error', subject: 's', message: 'm', source: {}, index: 0, seed: '1' };
+  const recovery = { status: 'not recovered', observedUs: 1, idle: true };
+  const necessity = [{ id: 'F', text: 't', fault: {}, without: 'other failure', hasSameCheck: true }];
+  const untested = [{ subject: 's', reason: 'r', isData: true }];
+  const entry = { scenario: 'toy', check: 'c', reason: 'r', count: 1, inExperiment: true };
+  const flagged = {
+    stoppedEarly: true,
+    isExercise: true,
+    known: { schedules: 1, entries: [entry] },
+    findings: [{ ...finding, neverHeals: true, faultsUnknown: true, measuresRecovery: true, recovery, necessity }],
+    experiments: { executions: 1, isUndecided: true, tested: [], untested, harmless: [], warnings: [] },
+    coverage: {
+      ...file.coverage,
+      reasons: [{ text: 't', runs: 1, isGap: true }],
+      sessions: [{ ...sessions, routes: [route] }],
+      routeWarnings: [{ ...warning, isExplored: true, isProvoked: true }],
+    },
+  };
+  expect(parseSearchFile({ ...file, ...flagged }, 'file')).toMatchObject(flagged);
+});
+
+test('a replaced example whose file the user has deleted is no error', () => {
+  const folder = newFolder();
+  const files = new ResultFiles(join(folder, 's.json'), one);
+  files.write({ ...file, name: 's', findings: [{ ...finding, index: 0 }] });
+  rmSync(join(folder, 's_0.repro.json'));
+  files.write({ ...file, findings: [] });
+  expect(readdirSync(folder)).toEqual(['s.json']);
+});
+
+test('the search file counts the runs of the reports, and the entry knows a Compose project', () => {
+  expect(file.runsByPurpose.report.runs).toBeGreaterThan(0);
+  const project = { ...one, file: join(newFolder({ 'compose.yaml': '' }), 'compose.yaml') };
+  expect(entryOf(file, project, [], []).isCompose).toBe(true);
 });

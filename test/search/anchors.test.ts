@@ -1,7 +1,7 @@
 /** Faults are stated by the steps that they follow, and by the messages that they need. */
 import { describe, expect, test } from '@jest/globals';
 import { always, constant, crash, defineActor, defineScenario, holds, loss, ms, partition } from '../../sim/index.ts';
-import { duplicate, pause, run, schedule } from '../../sim/index.ts';
+import { duplicate, pause, reject, run, schedule } from '../../sim/index.ts';
 import { resolveSteps } from '../../sim/run/resolve-steps.ts';
 import { Anchors } from '../../sim/search/shrinking/anchors.ts';
 import { reduceToMessages } from '../../sim/search/shrinking/messages.ts';
@@ -137,6 +137,15 @@ describe('a fault is stated by its step', () => {
   test('in a partition from its peer, whose name joins the other side', () => {
     const trial = trialOf(partition({ groups: [['a'], ['c']], at: sending(3) + 1, for: ms(10) }));
     expect(stated(trial, 'role')[0].groups).toEqual([['$peer'], ['a', 'c']]);
+  });
+
+  test('if it never ends, or follows one that never ends', () => {
+    const trial = trialOf(...[crashAt('a', storing(3) + 1), crash({ id: 'G', node: 'b', at: storing(6) + 1 })]);
+    const endless = trialOf(...trial.faults.map((fault) => ({ ...fault, for: undefined })));
+    expect(stated(endless, 'exact').map(({ after, until }) => [after.nth, after.since, until])).toEqual([
+      [2, undefined, undefined],
+      [2, 'F starts', undefined],
+    ]);
   });
 
   test('and does not end at the step that has started it', () => {
@@ -344,4 +353,46 @@ test('a shortened run ends at the violation of its check, and only of that', () 
   );
   expect(sought.verdicts[0].witness.at).toBe(whole.verdicts[0].witness.at);
   expect([sought.engine.events < whole.engine.events / 4, other.engine.events]).toEqual([true, whole.engine.events]);
+});
+
+describe('the steps of a call', () => {
+  /** Every 100 ms, `c` calls `a`, which rejects every second call. */
+  const calling = (isViolated) =>
+    defineScenario({
+      name: 'calls',
+      question: 'Which calls return?',
+      duration: '1s',
+      recovery: false,
+      build({ world }) {
+        world.links({ latency: constant(LATENCY) });
+        const get = (_state, { n }) => {
+          if (n % 2 === 0) throw reject('even');
+          return n;
+        };
+        const server = world.node('a', { actor: defineActor({ role: 'server', init: () => ({}), on: { get } }) });
+        function* call(ctx, n) {
+          yield* ctx.attempt(ctx.call(server, 'get', { n }, { timeout: '50ms' }));
+        }
+        const next = (state, ctx) => {
+          ctx.spawn(call(ctx, ++state.n));
+          ctx.setTimer('next', ms(100));
+        };
+        const start = (_state, ctx) => ctx.setTimer('next', ms(100));
+        world.node('c', { actor: defineActor({ role: 'client', init: () => ({ n: 0 }), start, timers: { next } }) });
+      },
+      checks: () => [always(property, (view) => !isViolated(view))],
+      expect: holds(),
+    });
+
+  test.each([1, 2])('explain a crash of the caller before the response %i', (n) => {
+    const isViolated = (view) => view.now === storing(n) + 1 && view.node('c').status === 'crashed';
+    const other = pause({ id: 'P', node: 'a', at: ms(900), for: ms(1) });
+    const timing = new Timing(calling(isViolated), trialOf(crash({ id: 'F', node: 'c', at: storing(n) + 1 }), other), {
+      property,
+    });
+    expect(timing.explained([{ id: 'F' }, { id: 'P' }])).toStrictEqual([
+      { id: 'F', timing: expect.stringMatching(/^right after a .* and before the response arrived$/) },
+      { id: 'P' },
+    ]);
+  });
 });

@@ -43,6 +43,7 @@ const stalled =
 
 test.each([
   ['its last fault', [11], 30, 1],
+  ['a recent fault', [9], 30, 1],
   ['its first faults', [0, 1, 2], 30, 3],
   ['faults that only plain removal finds', [0, 11], 600, 2],
 ])('no storm is generated if the failure needs only %s', (_, needed, budget, count) => {

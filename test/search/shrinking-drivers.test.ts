@@ -7,7 +7,18 @@ import { ConfigError, correlated, defineActor, loss, minimise, ms, necessity, ne
 import { shrink } from '../../sim/search/shrinking/minimise.ts';
 import { RegressionTests } from '../../sim/search/shrinking/regression.ts';
 import { reshapeFaults } from '../../sim/search/shrinking/reshape-faults.ts';
-import { always, down, endOf, limitedTo, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
+import {
+  always,
+  down,
+  endOf,
+  limitedTo,
+  needs,
+  nodesOf,
+  property,
+  runsWhere,
+  trialOf,
+  violating,
+} from './stub-runs.ts';
 import { pair } from './toy-designs.ts';
 
 const never = () => false;
@@ -183,6 +194,55 @@ describe('shrinking', () => {
     expect([nodesOf(trial), trial.noise, error]).toEqual(['2', undefined, 'boom']);
   });
 
+  test('of an invariant starts again with complete runs if its shortened ones have misled it', () => {
+    const fails = ({ faults }) => faults.some((fault) => fault.node === 'n2' && fault.for >= ms(500));
+    const { trial } = shrunk({}, showing(fails, {}, 'always', violating({ ...pair, duration: () => s(4) })));
+    expect([nodesOf(trial), trial.params.nodes, fails(trial)]).toEqual(['2', 2, true]);
+  });
+
+  test.each([
+    ['agree with complete ones', always, []],
+    ['have misled it', ({ limited }) => JSON.stringify(limited ?? 'b').includes('"b"'), [{ action: 'b' }]],
+  ])('of an exercise keeps only the necessary calls if its shortened runs %s', (_, fails, expected) => {
+    const exercise = { choices: { 'call 1': { action: 'a' }, 'call 2': { action: 'b' } }, calmChoices: {} };
+    const runs = showing(fails, { exercise }, 'eventually', violating({ ...pair, duration: () => ms(1) }));
+    const { trial } = shrink(runs, trialOf([]), { property });
+    expect(Object.values(trial.limited.choices)).toEqual(expected);
+    // A complete run confirms the given trial and the result, and is otherwise too expensive.
+    expect(runs.count === 2).toBe(expected.length === 0);
+  });
+
+  test('that only removes does so where no other seed helps', () => {
+    const runs = runsWhere((trial) => trial.seed === 'seed' && needs('24')(trial));
+    expect(nodesOf(shrunk({ onlyRemoves: true }, runs).trial)).toBe('24');
+  });
+
+  test('of an SLO failure rounds the start of a fault, but not its shortest length', () => {
+    const runs = runsWhere(({ faults }) => faults[0]?.for >= ms(130), 'slo');
+    const [fault] = shrink(runs, trialOf([down(2, ms(3_456), ms(2_345))]), { property }).trial.faults;
+    expect([fault.at, fault.for < ms(145)]).toEqual([s(3), true]);
+  });
+
+  test.each([
+    ['an invariant', 'always', undefined, false],
+    ['a final state', 'always', { isFinalState: true }, true],
+    ['liveness', 'eventually', undefined, true],
+  ])('of %s needs complete runs after the removal of faults: %#', (_, kind, witness, isComplete) => {
+    const runs = showing(always, { witness }, kind, violating({ ...pair, duration: () => s(3) }));
+    shrink(runs, trialOf([down(2)]), { property });
+    // Otherwise there are only the given trial, the one without faults, and the result.
+    expect(runs.count > 3).toBe(isComplete);
+  });
+
+  test.each(['eventually', 'slo'])(
+    'of a check of the kind %s removes faults that can later go only together',
+    (kind) => {
+      const isMild = ({ faults }) => faults.find(({ node }) => node === 'n2').kind === 'pause';
+      const fails = (trial) => needs('2')(trial) && (needs('345')(trial) || (isMild(trial) && nodesOf(trial) === '2'));
+      expect(nodesOf(shrunk({ fixed: ['seed'] }, runsWhere(fails, kind)).trial)).toBe('2');
+    },
+  );
+
   test('turns no crash into a pause that the scenario excludes', () => {
     const keptWith = (limits) => shrunk({}, showing(needs('2'), {}, 'eventually', limitedTo(limits))).trial.faults[0];
     const all = [{ maxPause: '10ms' }, { kinds: ['crash'] }, { maxPause: '1s' }];
@@ -247,6 +307,22 @@ describe('the walk over the schedules of a storm', () => {
     expect([...changes].filter((change) => change.startsWith('loss'))).toEqual([]);
   });
 
+  test('can extend a fault over one with another effect, which stays', () => {
+    const pauses = crashes.map((fault, i) => (i % 2 ? { ...fault, kind: 'slow', factor: 2 } : fault));
+    const given = trialOf(pauses);
+    const { tried } = walk(never, { budget: 100 }, given);
+    const covered = tried.filter(({ faults }) =>
+      faults.some((fault, i) => i > 0 && fault.kind !== faults[i - 1].kind && endOf(faults[i - 1]) > endOf(fault)),
+    );
+    expect(covered.length).toBeGreaterThan(0);
+  });
+
+  test('gets a further budget with each fault that it removes', () => {
+    const { tried } = walk(({ faults }) => faults.length >= storm.faults.length - 1, { budget: 20 });
+    const removal = tried.findIndex(({ faults }) => faults.length === storm.faults.length - 1);
+    expect(tried.length).toBe(removal + 1 + 20);
+  });
+
   test('keeps the seed on request, stops on request, and leaves a small schedule alone', () => {
     expect(new Set(walk(isLong, { keepsSeed: true }).tried.map(({ seed }) => seed))).toEqual(new Set(['seed']));
     expect(walk(always, { stop: always }).tried).toEqual([]);
@@ -294,6 +370,24 @@ describe('a regression test', () => {
   });
 
   const simple = { shrunk: { ...shrunk, noise: 'nominal' } };
+
+  test.each([
+    [false, ['first', 'cause', 'role', 'exact']],
+    [true, ['first', 'role', 'exact']],
+  ])('tries the most general steps first, and fewer if runs are expensive: %s', (isQuick, expected) => {
+    const asked = [];
+    find(always, { isQuick, timing: { forms: (_, forms) => (asked.push(...forms), []) } });
+    expect(asked).toEqual(expected);
+  });
+
+  test('is found for liveness too, and names the flaw of other faults that would have been one', () => {
+    const failure = { drawn: five, shrunk, budget: 9 };
+    expect(new RegressionTests(runsWhere(always, 'eventually'), { property }).find(failure, never).faults).toHaveLength(
+      1,
+    );
+    const fails = (trial) => trial.noise !== undefined || needs('24')(trial);
+    expect(find(fails, simple, { confirm: { verdicts } })).toMatch(/undecided/);
+  });
 
   test('keeps the scenario’s own seed implicit, and runs no candidate twice', () => {
     const own = { ...shrunk, seed: pair.seed };

@@ -1,11 +1,11 @@
 /** Each pass of the shrinker, against a failure whose condition is a plain function of the trial. */
 import { describe, expect, test } from '@jest/globals';
 import { clockDrift, clockOffset, correlated, crash, destroy, kill, loss, pause } from '../../sim/index.ts';
-import { clockFreeze, ms, parseSchedule, s } from '../../sim/index.ts';
+import { clockFreeze, defineActor, ms, parseSchedule, s } from '../../sim/index.ts';
 import { extendedBy } from '../../sim/base/run-seed.ts';
 import { knownTargets } from '../../sim/faults/core/targets.ts';
 import { topologyOf } from '../../sim/run/topology-of.ts';
-import { FaultBounds } from '../../sim/search/shrinking/fault-bounds.ts';
+import { FaultBounds, overlap } from '../../sim/search/shrinking/fault-bounds.ts';
 import { leastTiming, timingNeeds } from '../../sim/search/shrinking/least-timing.ts';
 import * as likely from '../../sim/search/shrinking/likely-faults.ts';
 import { softenFaults } from '../../sim/search/shrinking/mildest.ts';
@@ -420,9 +420,15 @@ describe('the choices of an exercise', () => {
     ],
     [
       'calls that take turns go in pairs',
-      numbered(Array(12).fill(use())),
-      (calls) => calls.length >= 6 && calls.length % 2 === 0,
-      numbered(Array(6).fill(use())),
+      numbered(Array(14).fill(use())),
+      (calls) => calls.length >= 10 && calls.length % 2 === 0,
+      numbered(Array(10).fill(use())),
+    ],
+    [
+      'only the calls that have a time are moved to 0',
+      { ...numbered([use({ at: 500 }), use({ at: 500 })]), 'task() #1': { fails: true } },
+      ([a, b], all) => b?.at >= 0 && a.at === b.at && all['task() #1']?.fails === true,
+      { ...numbered([use({ at: 0 }), use({ at: 0 })]), 'task() #1': { fails: true } },
     ],
     [
       'calls lose their gaps together',
@@ -444,6 +450,29 @@ describe('the choices of an exercise', () => {
     ],
   ])('%s', (_, choices, fails, expected) => {
     expect(shrunk(choices, fails)).toEqual(expected);
+  });
+
+  test('a burst is bisected in fewer runs than it has calls, and reports no single steps', () => {
+    const choices = numbered(Array.from({ length: 200 }, (_, at) => use({ at })));
+    let reports = 0;
+    const pass = (m) => {
+      m.onStep = () => reports++;
+      shrinkChoices(m, { choices, calmChoices: {} });
+      m.onStep();
+    };
+    const { tried } = after(pass, trialOf([]), ({ limited }) => callsIn(limited.choices).length >= 37);
+    const sizes = tried.slice(0, 11).map(({ limited }) => callsIn(limited.choices).length);
+    expect([sizes.includes(37), callsIn(tried[1].limited.choices), reports]).toEqual([true, Array(200).fill(use()), 1]);
+  });
+
+  test('the choices that a run has not used are dropped without further runs', () => {
+    const used = { 'call 1': use() };
+    const details = ({ limited }) => ({ limited, exercise: { choices: used } });
+    const runs = runsWhere(({ limited }) => 'call 1' in limited.choices, 'always', { details });
+    const m = new ShrinkState(new Oracle(runs, { property, budget: 99 }), trialOf([]));
+    shrinkChoices(m, { choices: { ...used, 'unused() #1': { wait: 5 } }, calmChoices: {} });
+    expect(runs.tried.slice(1).filter(({ limited }) => 'unused() #1' in limited.choices)).toEqual([]);
+    expect(m.trial.limited.choices).toEqual(used);
   });
 
   test('the calls of the test of recovery join the workload if the failure needs them', () => {
@@ -559,4 +588,103 @@ test('an unnecessary fault goes with all operations, if the remaining ones decid
   const given = { trial: trialOf([down(1), down(2)], { limited: {} }), steps: {} };
   const { minimised, table } = removeUnnecessaryFaults(runsWhere(fails), given, { property }, () => false);
   expect([nodesOf(minimised.trial), minimised.trial.limited, table.length]).toEqual(['2', undefined, 1]);
+});
+
+test.each([
+  ['trimFaults', likely.trimFaults],
+  ['isolateTrigger', likely.isolateTrigger],
+])('%s removes a fault that is unnecessary only if the others follow their steps', (_, pass) => {
+  const trial = trialOf([down(1), down(2), down(3)]);
+  const moves = [];
+  const retry = (_from, next) => (moves.push(nodesOf(next)), needs('3')(next) ? next : undefined);
+  const kept = after(pass, trial, needs('23'), { reanchoring: { bounds: { admit: always }, retry } });
+  // Moving takes further runs, so the faults that can simply go have gone before.
+  expect([nodesOf(kept), moves.join().includes('1')]).toEqual(['3', false]);
+});
+
+test('the last suspect alone is kept if it fails where it follows its step', () => {
+  const trial = trialOf([down(1), down(2), down(3)]);
+  const reanchoring = { bounds: { admit: always }, retry: (_, next) => next };
+  const pass = (m) => likely.keepSuspects(m, { verdicts: [], faults: [] });
+  expect(nodesOf(after(pass, trial, needs('123'), { reanchoring }))).toBe('3');
+});
+
+test('a trigger on the links of many components is narrowed to two', () => {
+  const scenario = {
+    ...pair,
+    build({ world }) {
+      for (const role of 'abc') world.node(role, { actor: defineActor({ role, init: () => ({}) }) });
+    },
+  };
+  const trial = trialOf([loss({ from: ['a'], to: ['a', 'b', 'c'], probability: 1, at: s(1), for: s(1) })]);
+  const keptFor = (id) =>
+    after(likely.isolateTrigger, trial, ({ faults }) => faults[0]?.to.includes(id) === true, { scenario }).faults[0].to;
+  expect([...'ac'].map(keptFor)).toEqual([['a', 'c'], ['c']]);
+});
+
+test('a rare loss is narrowed to its link before it becomes likely, and other faults stay as they are', () => {
+  const rare = loss({ from: ['n1', 'n3'], to: ['n2'], probability: 0.01, at: 0, for: s(9) });
+  const usual = loss({ id: 'U', from: ['n4', 'n5'], to: ['n2'], probability: 0.9, at: 1, for: s(9) });
+  const fails = ({ faults: [first, second, third] }) =>
+    first.from?.includes('n1') === true && second?.kind === 'loss' && (third !== undefined || first.probability > 0.1);
+  const kept = (options) => after((m) => tryOtherSeeds(m, options), trialOf([rare, usual, down(1)]), fails).faults;
+  expect(kept({ mayRaiseProbabilities: true })).toMatchObject([{ from: ['n1'], probability: 0.5 }, usual]);
+  expect(kept()).toHaveLength(3);
+});
+
+test.each([
+  [{}, s(9)],
+  [{ ignoresHealing: true }, undefined],
+])('the necessity table with %j requires liveness from %s µs', (options, owedFrom) => {
+  const runs = runsWhere(() => 'undecided');
+  necessityOf(runs, trialOf([down(1), down(2, s(8))]), { property, ...options });
+  expect(runs.tried.map((trial) => trial.owedFrom)).toEqual([owedFrom, owedFrom]);
+});
+
+test('a fault that only delayed the start of liveness goes, and that start stays', () => {
+  const fails = (trial) => needs('1')(trial) && (needs('2')(trial) || trial.owedFrom === s(9));
+  const given = { trial: trialOf([down(1), down(2, s(8))]), steps: {} };
+  const { trial } = removeUnnecessaryFaults(runsWhere(fails), given, { property }, () => false).minimised;
+  expect([nodesOf(trial), trial.owedFrom]).toEqual(['1', s(9)]);
+});
+
+test.each([
+  [{ kind: 'crash', node: 'n1', at: '1s' }, true],
+  [{ kind: 'connection-reset', at: '1s' }, false],
+  [{ kind: 'crash', node: 'n1', at: '1s', for: '1s' }, true],
+  [{ kind: 'crash', node: 'n1', at: '1s', for: '999ms' }, false],
+])('%j overlaps a fault at 2 s: %s', (fields, expected) => {
+  const [fault] = parseSchedule([fields]);
+  expect([overlap(fault, down(2)), overlap(down(2), fault)]).toEqual([expected, expected]);
+});
+
+test.each([
+  [s(1), ms(10)],
+  [ms(20), ms(1)],
+])('a fault of %i µs is shortened to a multiple of %i µs', (length, grain) => {
+  const fails = ({ faults }) => faults[0].at === 0 && faults[0].for > 0.3 * length;
+  const [fault] = after(shortenFaults, trialOf([down(1, 0, length)]), fails).faults;
+  expect([fault.for % grain, fault.for < 0.41 * length]).toEqual([0, true]);
+});
+
+test('the necessity table evaluates liveness unless it checks only safety', () => {
+  const outcomeOf = (options) =>
+    necessityOf(runsWhere(always, 'eventually'), trialOf([down(1)]), { property, ...options })[0].without;
+  expect([{}, { safetyOnly: true }].map(outcomeOf)).toEqual(['still fails', 'passes']);
+});
+
+test('an unnecessary fault goes without bringing the removed operations back', () => {
+  const given = { trial: trialOf([down(1), down(2)], { limited: {} }), steps: {} };
+  const { trial } = removeUnnecessaryFaults(runsWhere(needs('2')), given, { property }, () => false).minimised;
+  expect(trial).toEqual({ ...given.trial, faults: given.trial.faults.slice(1) });
+});
+
+test('the last faults are tried in ever larger numbers', () => {
+  const trial = trialOf([1, 1, 1, 1, 2, 3, 4, 5].map((n, i) => down(n, s(i), ms(1))));
+  expect(nodesOf(after((m) => likely.keepLastFaults(m, 2), trial, needs('25')))).toBe('2345');
+});
+
+test('a round time takes no run, and a length is never more than doubled', () => {
+  for (const fault of [down(1), down(1, s(1), 499)])
+    expect(after(roundTimes, trialOf([fault]), always).tried).toEqual([]);
 });

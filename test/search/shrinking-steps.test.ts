@@ -129,6 +129,8 @@ test.each([
   [on('wipe'), [on('crash')]],
   [on('kill'), [on('terminate')]],
   [on('pause'), []],
+  [on('brown-out', { probability: 1 }), []],
+  [on('brown-out', { probability: 1, afterEffect: true }), [on('brown-out')]],
   [on('isolate'), oneWays(['a'], ['b', 'c'])],
   [{ kind: 'zone-outage', zone: 'z', mode: 'crash' }, [{ kind: 'zone-outage', mode: 'isolate' }]],
   [{ kind: 'zone-outage', zone: 'z', mode: 'isolate' }, []],
@@ -165,6 +167,7 @@ const targetText = ({ nodes, groups, pairs, from, to }) =>
 test.each([
   [{ kind: 'clog', nodes: ['a'] }, ''],
   [{ kind: 'clog', nodes: NODES }, 'bc ac ab'],
+  [{ kind: 'clog', from: ['a'], to: ['b', 'c'] }, 'a|c a|b'],
   [{ kind: 'correlated', mode: 'crash', nodes: [...NODES, 'd'] }, 'ab cd bcd acd abd abc'],
   [{ kind: 'loss', probability: 0.5, from: ['a', 'b'], to: '*' }, 'ab|bc ab|ac ab|ab b|* a|*'],
   [{ kind: 'traffic-spike', factor: 2, nodes: '*' }, 'bc ac ab'],
