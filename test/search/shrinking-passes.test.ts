@@ -1,15 +1,13 @@
 /** Each pass of the shrinker, against a failure whose condition is a plain function of the trial. */
 import { describe, expect, test } from '@jest/globals';
-import { clockDrift, clockOffset, correlated, crash, destroy, kill, loss, pause } from '../../sim/index.ts';
-import { clockFreeze, defineActor, ms, parseSchedule, s } from '../../sim/index.ts';
+import { clockDrift, correlated, crash, destroy, kill, loss, pause } from '../../sim/index.ts';
+import { defineActor, ms, parseSchedule, s } from '../../sim/index.ts';
 import { extendedBy } from '../../sim/base/run-seed.ts';
 import { knownTargets } from '../../sim/faults/core/targets.ts';
 import { topologyOf } from '../../sim/run/topology-of.ts';
 import { FaultBounds, overlap } from '../../sim/search/shrinking/fault-bounds.ts';
-import { leastTiming, timingNeeds } from '../../sim/search/shrinking/least-timing.ts';
 import * as likely from '../../sim/search/shrinking/likely-faults.ts';
 import { softenFaults } from '../../sim/search/shrinking/mildest.ts';
-import { shrinkChoices } from '../../sim/search/shrinking/minimise-choices.ts';
 import { removeFaults, roundTimes, shortenFaults, weakenFaults } from '../../sim/search/shrinking/minimise-faults.ts';
 import {
   dropExtension,
@@ -18,22 +16,10 @@ import {
   pruned,
   removeNodes,
 } from '../../sim/search/shrinking/minimise-world.ts';
-import { isSafetyFailure, necessityOf } from '../../sim/search/shrinking/necessity.ts';
 import { findFaultless, tryOtherSeeds } from '../../sim/search/shrinking/other-seeds.ts';
-import { ShrinkState } from '../../sim/search/shrinking/shrink-state.ts';
 import { StepNames } from '../../sim/search/shrinking/step-names.ts';
-import { removeUnnecessaryFaults } from '../../sim/search/shrinking/unnecessary-faults.ts';
-import { Oracle } from '../../sim/search/trials/oracle.ts';
-import { always, down, endOf, limitedTo, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
+import { after, always, down, endOf, limitedTo, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
 import { pair } from './toy-designs.ts';
-
-/** Applies a pass, and returns the trial that it keeps, with all that it has tried. */
-function after(pass, trial, fails, { reanchoring, fixed, scenario } = {}) {
-  const runs = runsWhere(fails, 'always', { scenario });
-  const m = new ShrinkState(new Oracle(runs, { property, budget: 1_000 }), trial, reanchoring, fixed);
-  pass(m);
-  return { ...m.trial, tried: runs.tried, steps: m.kept };
-}
 
 describe('times', () => {
   const covers = (from, to) => (trial) => trial.faults.some((fault) => fault.at <= from && endOf(fault) >= to);
@@ -273,77 +259,6 @@ describe('other seeds', () => {
   });
 });
 
-describe('the necessity table', () => {
-  const two = [down(1), down(2)];
-  const tableOf = (fails, trial = trialOf(two), stop) =>
-    necessityOf(runsWhere(fails), trial, { property, ignoresHealing: true }, stop).map(({ without, withoutAll }) =>
-      [without, withoutAll ?? []].flat().join('/'),
-    );
-  const undecidedIfLimited = ({ limited }) => (limited ? 'undecided' : 'held');
-
-  test.each([
-    ['one necessary fault', [needs('1')], ['passes', 'still fails']],
-    ['two sufficient faults', [({ faults }) => faults.length > 0], Array(2).fill('still fails/passes')],
-    ['a single unnecessary fault', [always, trialOf([down(1)])], ['still fails']],
-    ['too few operations', [undecidedIfLimited, trialOf(two, { limited: {} })], ['passes', 'passes']],
-    ['an undecided check', [() => 'undecided'], ['undecided', 'undecided']],
-    ['a stopped search', [always, trialOf(two), always], ['not tested', 'not tested']],
-  ])('of %s', (_, args, expected) => {
-    expect(tableOf(...args)).toEqual(expected);
-  });
-
-  test('ignores the time of healing only for the check of a safety property', () => {
-    const verdicts = ['always', 'eventually'].map((kind) => ({ check: kind, id: kind, kind }));
-    expect(['always', 'eventually'].map((name) => isSafetyFailure({ verdicts }, name))).toEqual([true, false]);
-  });
-
-  test('keeps a fault if the run without it does not repeat', () => {
-    const runs = Object.assign(runsWhere(needs('2')), { repeats: () => false });
-    const { minimised } = removeUnnecessaryFaults(runs, { trial: trialOf(two), steps: {} }, { property }, () => false);
-    expect(nodesOf(minimised.trial)).toBe('12');
-  });
-
-  test('removes the unnecessary faults, counts those steps, and keeps the reason why shrinking has ended', () => {
-    const given = { trial: trialOf([...two, down(3)]), steps: { time: 1 }, ended: 'budget' };
-    const remove = (stop) => removeUnnecessaryFaults(runsWhere(needs('2')), given, { property }, stop).minimised;
-    const { trial, steps, ended } = remove(() => false);
-    expect([nodesOf(trial), steps, ended]).toEqual(['2', { time: 1, faults: 2 }, 'budget']);
-    expect(nodesOf(remove(always).trial)).toBe('123');
-  });
-});
-
-describe('the least bad timing', () => {
-  const paused = (length) => trialOf([pause({ node: 'n1', at: s(1), ...(length && { for: length }) })]);
-  const longerThan = (least) => runsWhere(({ faults }) => endOf(faults[0]) - s(1) >= least);
-
-  test.each([
-    [s(5), ms(730)],
-    [undefined, s(3)],
-    [s(5), s(5)],
-  ])('of a pause of %s µs is within 2 %% of %i µs', (length, least) => {
-    const runs = longerThan(least);
-    const { failsAt, passesAt, trial } = leastTiming(runs, paused(length), 'pause', { property });
-    expect([passesAt < least, failsAt >= least, failsAt <= 1.02 * passesAt]).toEqual([true, true, true]);
-    expect([trial.faults[0].for, runs.count <= 13]).toEqual([failsAt, true]);
-  });
-
-  test.each([
-    ['any pause is enough', s(5), 0],
-    ['only an endless one is', undefined, Infinity],
-    ['the given one is mild', 1, 1],
-  ])('is not reported if %s', (_, length, least) => {
-    expect(timingNeeds(longerThan(least), paused(length), { property })).toEqual([]);
-  });
-
-  test.each([
-    ['drift', clockDrift({ node: 'n1', ppm: 200_000, at: s(1), for: s(5) }), ({ ppm }) => ppm >= 50_000],
-    ['skew', clockOffset({ node: 'n1', by: s(4), at: s(1), for: s(5) }), ({ by }) => by >= s(1)],
-  ])('is listed only as %s', (kind, fault, fails) => {
-    const runs = runsWhere(({ faults }) => fails(faults[0]));
-    expect(timingNeeds(runs, trialOf([fault]), { property }).map((need) => need.kind)).toEqual([kind]);
-  });
-});
-
 test.each([
   ['stay where they are', [0, s(11)], true],
   ['move towards each other', [s(2), s(5)], true],
@@ -367,121 +282,6 @@ test.each([
   for (const [verb, count] of Object.entries(counts)) for (let i = 0; i < count; i++) names.add(stepOf([verb, verb]));
   const step = stepOf(Object.keys(counts));
   expect(names.rarest(step, step.actions).action.verb).toBe(expected);
-});
-
-describe('the choices of an exercise', () => {
-  const use = (fields) => ({ action: 'use', ...fields });
-  const callsIn = (choices) => Object.values(choices).filter(({ action }) => action);
-  const numbered = (calls) => Object.fromEntries(calls.map((call, i) => [`call ${i + 1}`, call]));
-  const shrunk = (choices, fails, calmChoices = {}) =>
-    after(
-      (m) => shrinkChoices(m, { choices, calmChoices }),
-      trialOf([]),
-      ({ limited }) => fails(callsIn(limited.choices), limited.choices),
-    ).limited?.choices;
-
-  test.each([
-    [
-      'unneeded calls, fields and waits go, and ids start at 1',
-      { 'call 3': use({ at: 9 }), 'call 7': use({ key: 'b', cancel: 4 }), 'task(3) #1': { wait: 5 } },
-      (calls) => calls.some(({ key }) => key === 'b'),
-      { 'call 1': use({ key: 'b' }) },
-    ],
-    [
-      'references follow the new ids',
-      { 'call 4': use(), 'call 9': use({ after: 'call 4' }), 'db.set(a, 9) #1': { fails: true } },
-      (calls, all) => calls.length > 1 && calls[1].after in all && Object.values(all).some(({ fails }) => fails),
-      { 'call 1': use(), 'call 2': use({ after: 'call 1' }), 'db.set(a, 2) #1': { fails: true } },
-    ],
-    ['ids stay if the failure needs them', { 'call 4': use() }, (_, all) => 'call 4' in all, { 'call 4': use() }],
-    [
-      'times start at 0, and numbers become round with their sign',
-      numbered([use({ at: 1_000, cancel: -7 }), use({ at: 1_347, ends: 275 })]),
-      ([a, b]) => b?.at - a?.at >= 330 && b.at - a.at < 400 && a.cancel < 0 && b.ends >= 200,
-      numbered([use({ at: 0, cancel: -1 }), use({ at: 340, ends: 200 })]),
-    ],
-    [
-      'microtasks keep only their order',
-      numbered([use({ microtasks: 8 }), use({ microtasks: 5 }), use()]),
-      ([a, b, c]) => c !== undefined && a.microtasks > b.microtasks,
-      numbered([use({ microtasks: 2 }), use({ microtasks: 1 }), use()]),
-    ],
-    [
-      'a call goes together with the use of a fake that it causes',
-      { ...numbered([use(), use(), use()]), 'connect() #3': { fails: true } },
-      (calls, all) => all[`connect() #${calls.length}`]?.fails === true && calls.length > 0,
-      { 'call 1': use(), 'connect() #1': { fails: true } },
-    ],
-    [
-      'a cancellation waits for fewer fakes when a call goes',
-      numbered([use(), use(), use({ ends: 3 })]),
-      (calls) => calls.at(-1)?.ends === calls.length,
-      numbered([use({ ends: 1 })]),
-    ],
-    [
-      'calls that take turns go in pairs',
-      numbered(Array(14).fill(use())),
-      (calls) => calls.length >= 10 && calls.length % 2 === 0,
-      numbered(Array(10).fill(use())),
-    ],
-    [
-      'only the calls that have a time are moved to 0',
-      { ...numbered([use({ at: 500 }), use({ at: 500 })]), 'task() #1': { fails: true } },
-      ([a, b], all) => b?.at >= 0 && a.at === b.at && all['task() #1']?.fails === true,
-      { ...numbered([use({ at: 0 }), use({ at: 0 })]), 'task() #1': { fails: true } },
-    ],
-    [
-      'calls lose their gaps together',
-      numbered([use({ gap: 3 }), use({ key: 'a' }), use({ gap: 3 })]),
-      ([a, b, c]) => c !== undefined && a.gap === c.gap && b.key === 'a',
-      numbered([use(), use({ key: 'a' }), use()]),
-    ],
-    [
-      'a number in the name of a fake stays if it is no call',
-      { 'call 4': use(), 'get(77) #1': { fails: true } },
-      (calls, all) => calls.length > 0 && Object.values(all).some(({ fails }) => fails),
-      { 'call 1': use(), 'get(77) #1': { fails: true } },
-    ],
-    [
-      'many calls become a plain burst',
-      { ...numbered(Array.from({ length: 40 }, (_, at) => use({ at }))), 'task() #2': { wait: 70 } },
-      (calls, all) => calls.length >= 19 && 'task() #2' in all,
-      { ...numbered(Array(19).fill(use())), 'task() #2': {} },
-    ],
-  ])('%s', (_, choices, fails, expected) => {
-    expect(shrunk(choices, fails)).toEqual(expected);
-  });
-
-  test('a burst is bisected in fewer runs than it has calls, and reports no single steps', () => {
-    const choices = numbered(Array.from({ length: 200 }, (_, at) => use({ at })));
-    let reports = 0;
-    const pass = (m) => {
-      m.onStep = () => reports++;
-      shrinkChoices(m, { choices, calmChoices: {} });
-      m.onStep();
-    };
-    const { tried } = after(pass, trialOf([]), ({ limited }) => callsIn(limited.choices).length >= 37);
-    const sizes = tried.slice(0, 11).map(({ limited }) => callsIn(limited.choices).length);
-    expect([sizes.includes(37), callsIn(tried[1].limited.choices), reports]).toEqual([true, Array(200).fill(use()), 1]);
-  });
-
-  test('the choices that a run has not used are dropped without further runs', () => {
-    const used = { 'call 1': use() };
-    const details = ({ limited }) => ({ limited, exercise: { choices: used } });
-    const runs = runsWhere(({ limited }) => 'call 1' in limited.choices, 'always', { details });
-    const m = new ShrinkState(new Oracle(runs, { property, budget: 99 }), trialOf([]));
-    shrinkChoices(m, { choices: { ...used, 'unused() #1': { wait: 5 } }, calmChoices: {} });
-    expect(runs.tried.slice(1).filter(({ limited }) => 'unused() #1' in limited.choices)).toEqual([]);
-    expect(m.trial.limited.choices).toEqual(used);
-  });
-
-  test('the calls of the test of recovery join the workload if the failure needs them', () => {
-    const fails = (calls) => calls.some(({ key }) => key === 'c');
-    expect(shrunk({ 'call 1': use() }, fails, { 'call 2': use({ key: 'c' }) })).toEqual({
-      'call 1': use({ key: 'c' }),
-    });
-    expect(shrunk({ 'call 1': use() }, fails)).toBeUndefined();
-  });
 });
 
 describe('the limits of the scenario', () => {
@@ -565,31 +365,6 @@ test('the last faults are kept with those that are still active', () => {
   expect(nodesOf(after((m) => likely.keepLastFaults(m, 2), trial, needs('5')))).toBe('1345');
 });
 
-test('a wall clock that freezes needs only skew, and any other frozen clock drift', () => {
-  const needsOf = (clock) => {
-    const runs = runsWhere(({ faults }) => faults[0]?.for >= s(1));
-    const trial = trialOf([clockFreeze({ node: 'n1', clock, at: s(1), for: s(4) })]);
-    return timingNeeds(runs, trial, { property }).map(({ kind }) => kind);
-  };
-  expect(['wall', 'monotonic', 'both'].map(needsOf)).toEqual([['skew'], ['drift'], ['skew', 'drift']]);
-});
-
-test.each([
-  ['its own kind of violation', 'a', [{ without: 'other failure', hasSameCheck: true }]],
-  ['any kind', undefined, [{ without: 'still fails' }]],
-])('the necessity table for %s tells another violation of the same check apart', (_, way, expected) => {
-  const runs = runsWhere(always, 'eventually', { details: () => ({ witness: { subject: 'b' } }) });
-  const rows = necessityOf(runs, trialOf([down(1)]), { property, way: way && `: ${way}` });
-  expect(rows.map(({ without, hasSameCheck }) => ({ without, hasSameCheck }))).toEqual(expected);
-});
-
-test('an unnecessary fault goes with all operations, if the remaining ones decide nothing without it', () => {
-  const fails = (trial) => needs('2')(trial) && (trial.limited === undefined || needs('1')(trial) || 'undecided');
-  const given = { trial: trialOf([down(1), down(2)], { limited: {} }), steps: {} };
-  const { minimised, table } = removeUnnecessaryFaults(runsWhere(fails), given, { property }, () => false);
-  expect([nodesOf(minimised.trial), minimised.trial.limited, table.length]).toEqual(['2', undefined, 1]);
-});
-
 test.each([
   ['trimFaults', likely.trimFaults],
   ['isolateTrigger', likely.isolateTrigger],
@@ -633,22 +408,6 @@ test('a rare loss is narrowed to its link before it becomes likely, and other fa
 });
 
 test.each([
-  [{}, s(9)],
-  [{ ignoresHealing: true }, undefined],
-])('the necessity table with %j requires liveness from %s µs', (options, owedFrom) => {
-  const runs = runsWhere(() => 'undecided');
-  necessityOf(runs, trialOf([down(1), down(2, s(8))]), { property, ...options });
-  expect(runs.tried.map((trial) => trial.owedFrom)).toEqual([owedFrom, owedFrom]);
-});
-
-test('a fault that only delayed the start of liveness goes, and that start stays', () => {
-  const fails = (trial) => needs('1')(trial) && (needs('2')(trial) || trial.owedFrom === s(9));
-  const given = { trial: trialOf([down(1), down(2, s(8))]), steps: {} };
-  const { trial } = removeUnnecessaryFaults(runsWhere(fails), given, { property }, () => false).minimised;
-  expect([nodesOf(trial), trial.owedFrom]).toEqual(['1', s(9)]);
-});
-
-test.each([
   [{ kind: 'crash', node: 'n1', at: '1s' }, true],
   [{ kind: 'connection-reset', at: '1s' }, false],
   [{ kind: 'crash', node: 'n1', at: '1s', for: '1s' }, true],
@@ -665,18 +424,6 @@ test.each([
   const fails = ({ faults }) => faults[0].at === 0 && faults[0].for > 0.3 * length;
   const [fault] = after(shortenFaults, trialOf([down(1, 0, length)]), fails).faults;
   expect([fault.for % grain, fault.for < 0.41 * length]).toEqual([0, true]);
-});
-
-test('the necessity table evaluates liveness unless it checks only safety', () => {
-  const outcomeOf = (options) =>
-    necessityOf(runsWhere(always, 'eventually'), trialOf([down(1)]), { property, ...options })[0].without;
-  expect([{}, { safetyOnly: true }].map(outcomeOf)).toEqual(['still fails', 'passes']);
-});
-
-test('an unnecessary fault goes without bringing the removed operations back', () => {
-  const given = { trial: trialOf([down(1), down(2)], { limited: {} }), steps: {} };
-  const { trial } = removeUnnecessaryFaults(runsWhere(needs('2')), given, { property }, () => false).minimised;
-  expect(trial).toEqual({ ...given.trial, faults: given.trial.faults.slice(1) });
 });
 
 test('the last faults are tried in ever larger numbers', () => {

@@ -1,5 +1,7 @@
 /** Trials of the design `pair`, and runs whose verdict is a plain function of the trial. */
 import { crash, s, schedule } from '../../sim/index.ts';
+import { ShrinkState } from '../../sim/search/shrinking/shrink-state.ts';
+import { Oracle } from '../../sim/search/trials/oracle.ts';
 import { pair } from './toy-designs.ts';
 
 export const property = 'check';
@@ -41,4 +43,12 @@ export function runsWhere(fails, kind = 'always', { scenario = pair, details = (
     return { result: { status, verdicts, operations: [], faults: [], engine: { events: 1 }, ...fields } };
   };
   return runs;
+}
+
+/** Applies a pass, and returns the trial that it keeps, with all that it has tried. */
+export function after(pass, trial, fails, { reanchoring, fixed, scenario } = {}) {
+  const runs = runsWhere(fails, 'always', { scenario });
+  const m = new ShrinkState(new Oracle(runs, { property, budget: 1_000 }), trial, reanchoring, fixed);
+  pass(m);
+  return { ...m.trial, tried: runs.tried, steps: m.kept };
 }
