@@ -1,31 +1,25 @@
 /** Each pass of the shrinker, against a failure whose condition is a plain function of the trial. */
 import { describe, expect, test } from '@jest/globals';
-import { clockDrift, clockOffset, correlated, crash, destroy, kill, loss, pause } from '../../sim/index.ts';
-import { ms, s } from '../../sim/index.ts';
+import { clockDrift, correlated, crash, destroy, kill, loss, pause } from '../../sim/index.ts';
+import { defineActor, ms, parseSchedule, s } from '../../sim/index.ts';
 import { extendedBy } from '../../sim/base/run-seed.ts';
-import { FaultBounds } from '../../sim/search/shrinking/fault-bounds.ts';
-import { leastTiming, timingNeeds } from '../../sim/search/shrinking/least-timing.ts';
+import { knownTargets } from '../../sim/faults/core/targets.ts';
+import { topologyOf } from '../../sim/run/topology-of.ts';
+import { FaultBounds, overlap } from '../../sim/search/shrinking/fault-bounds.ts';
 import * as likely from '../../sim/search/shrinking/likely-faults.ts';
 import { softenFaults } from '../../sim/search/shrinking/mildest.ts';
-import { shrinkChoices } from '../../sim/search/shrinking/minimise-choices.ts';
-import { roundTimes, shortenFaults, weakenFaults } from '../../sim/search/shrinking/minimise-faults.ts';
-import { dropExtension, dropSequences, flattenNoise, removeNodes } from '../../sim/search/shrinking/minimise-world.ts';
-import { isSafetyFailure, necessityOf } from '../../sim/search/shrinking/necessity.ts';
+import { removeFaults, roundTimes, shortenFaults, weakenFaults } from '../../sim/search/shrinking/minimise-faults.ts';
+import {
+  dropExtension,
+  dropSequences,
+  flattenNoise,
+  pruned,
+  removeNodes,
+} from '../../sim/search/shrinking/minimise-world.ts';
 import { findFaultless, tryOtherSeeds } from '../../sim/search/shrinking/other-seeds.ts';
-import { ShrinkState } from '../../sim/search/shrinking/shrink-state.ts';
 import { StepNames } from '../../sim/search/shrinking/step-names.ts';
-import { removeUnnecessaryFaults } from '../../sim/search/shrinking/unnecessary-faults.ts';
-import { Oracle } from '../../sim/search/trials/oracle.ts';
-import { always, down, endOf, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
+import { after, always, down, endOf, limitedTo, needs, nodesOf, property, runsWhere, trialOf } from './stub-runs.ts';
 import { pair } from './toy-designs.ts';
-
-/** Applies a pass, and returns the trial that it keeps, with all that it has tried. */
-function after(pass, trial, fails, { reanchoring, fixed } = {}) {
-  const runs = runsWhere(fails);
-  const m = new ShrinkState(new Oracle(runs, { property, budget: 1_000 }), trial, reanchoring, fixed);
-  pass(m);
-  return { ...m.trial, tried: runs.tried, steps: m.kept };
-}
 
 describe('times', () => {
   const covers = (from, to) => (trial) => trial.faults.some((fault) => fault.at <= from && endOf(fault) >= to);
@@ -97,11 +91,30 @@ describe('times', () => {
   });
 
   test.each([
-    [s(3), true],
-    [s(11.9), false],
-  ])('a run with a fault at %i µs returns to its usual length: %s', (at, isUsual) => {
-    const { seed } = after(dropExtension, trialOf([down(1, at)], { seed: extendedBy('seed', s(10)) }), always);
+    [s(2), s(6), true],
+    [s(2) - 1, s(1), false],
+    [s(7), s(1) + 1, false],
+    [s(8), undefined, true],
+  ])('a run with a fault at %i for %s µs returns to its usual length: %s', (at, length, isUsual) => {
+    const fault = crash({ node: 'n1', at, ...(length && { for: length }) });
+    const scenario = limitedTo({ quietBefore: '2s', quietAfter: '4s' });
+    const { seed } = after(dropExtension, trialOf([fault], { seed: extendedBy('seed', s(10)) }), always, { scenario });
     expect(seed === 'seed').toBe(isUsual);
+  });
+
+  test('for an SLO, an endless fault gets an end or a later start, and an instantaneous one stays', () => {
+    const soften = (fault, fails) => after((m) => softenFaults(m, false), trialOf([fault]), fails).faults[0];
+    const endless = pause({ node: 'n1', at: s(2) });
+    expect(soften(endless, covers(s(2), s(3))).for).toBeLessThan(s(1.12));
+    expect(soften(endless, covers(s(11), Infinity)).at).toBeGreaterThan(s(10.88));
+    const destroyed = soften(destroy({ node: 'n1', at: s(2) }), ({ faults }) => faults[0].kind === 'destroy');
+    expect([destroyed.at, destroyed.for]).toEqual([s(2), undefined]);
+  });
+
+  test('for an SLO, a fault is halved if it cannot lose just a tenth, and is rounded only in the first pass', () => {
+    const trial = trialOf([pause({ node: 'n1', at: ms(1_234), for: s(8) })]);
+    const fails = ({ faults: [fault] }) => fault.at <= ms(1_234) && (fault.for === s(8) || fault.for === s(4));
+    expect(after((m) => softenFaults(m, false), trial, fails).faults).toMatchObject([{ at: ms(1_234), for: s(4) }]);
   });
 });
 
@@ -196,12 +209,14 @@ describe('guesses', () => {
 
 describe('other seeds', () => {
   const four = [1, 2, 3, 4].map((n) => down(n));
-  const lucky = (needed) => (trial) => trial.seed === 'seed~6' && needs(needed)(trial);
+  const lucky = (needed) => (trial) => trial.seed.endsWith('~6') && needs(needed)(trial);
 
   test.each([
     ['one fault', trialOf(four), '3', '3'],
     ['two faults', trialOf(four.slice(0, 3)), '13', '13'],
     ['nothing if few faults are left', trialOf(four.slice(0, 2)), '1', '12'],
+    ['a short storm', trialOf(four.slice(0, 3), { seed: '1/storm1' }), '3', '3'],
+    ['nothing in a long storm', trialOf(four, { seed: '1/storm1' }), '3', '1234'],
     ['nothing once operations are limited', trialOf(four, { limited: {} }), '3', '1234'],
   ])('are tried with %s', (_, trial, needed, expected) => {
     expect(nodesOf(after(tryOtherSeeds, trial, lucky(needed)))).toBe(expected);
@@ -244,77 +259,6 @@ describe('other seeds', () => {
   });
 });
 
-describe('the necessity table', () => {
-  const two = [down(1), down(2)];
-  const tableOf = (fails, trial = trialOf(two), stop) =>
-    necessityOf(runsWhere(fails), trial, { property, ignoresHealing: true }, stop).map(({ without, withoutAll }) =>
-      [without, withoutAll ?? []].flat().join('/'),
-    );
-  const undecidedIfLimited = ({ limited }) => (limited ? 'undecided' : 'held');
-
-  test.each([
-    ['one necessary fault', [needs('1')], ['passes', 'still fails']],
-    ['two sufficient faults', [({ faults }) => faults.length > 0], Array(2).fill('still fails/passes')],
-    ['a single unnecessary fault', [always, trialOf([down(1)])], ['still fails']],
-    ['too few operations', [undecidedIfLimited, trialOf(two, { limited: {} })], ['passes', 'passes']],
-    ['an undecided check', [() => 'undecided'], ['undecided', 'undecided']],
-    ['a stopped search', [always, trialOf(two), always], ['not tested', 'not tested']],
-  ])('of %s', (_, args, expected) => {
-    expect(tableOf(...args)).toEqual(expected);
-  });
-
-  test('ignores the time of healing only for the check of a safety property', () => {
-    const verdicts = ['always', 'eventually'].map((kind) => ({ check: kind, id: kind, kind }));
-    expect(['always', 'eventually'].map((name) => isSafetyFailure({ verdicts }, name))).toEqual([true, false]);
-  });
-
-  test('keeps a fault if the run without it does not repeat', () => {
-    const runs = Object.assign(runsWhere(needs('2')), { repeats: () => false });
-    const { minimised } = removeUnnecessaryFaults(runs, { trial: trialOf(two), steps: {} }, { property }, () => false);
-    expect(nodesOf(minimised.trial)).toBe('12');
-  });
-
-  test('removes the unnecessary faults, counts those steps, and keeps the reason why shrinking has ended', () => {
-    const given = { trial: trialOf([...two, down(3)]), steps: { time: 1 }, ended: 'budget' };
-    const remove = (stop) => removeUnnecessaryFaults(runsWhere(needs('2')), given, { property }, stop).minimised;
-    const { trial, steps, ended } = remove(() => false);
-    expect([nodesOf(trial), steps, ended]).toEqual(['2', { time: 1, faults: 2 }, 'budget']);
-    expect(nodesOf(remove(always).trial)).toBe('123');
-  });
-});
-
-describe('the least bad timing', () => {
-  const paused = (length) => trialOf([pause({ node: 'n1', at: s(1), ...(length && { for: length }) })]);
-  const longerThan = (least) => runsWhere(({ faults }) => endOf(faults[0]) - s(1) >= least);
-
-  test.each([
-    [s(5), ms(730)],
-    [undefined, s(3)],
-    [s(5), s(5)],
-  ])('of a pause of %s µs is within 2 %% of %i µs', (length, least) => {
-    const runs = longerThan(least);
-    const { failsAt, passesAt, trial } = leastTiming(runs, paused(length), 'pause', { property });
-    expect([passesAt < least, failsAt >= least, failsAt <= 1.02 * passesAt]).toEqual([true, true, true]);
-    expect([trial.faults[0].for, runs.count <= 13]).toEqual([failsAt, true]);
-  });
-
-  test.each([
-    ['any pause is enough', s(5), 0],
-    ['only an endless one is', undefined, Infinity],
-    ['the given one is mild', 1, 1],
-  ])('is not reported if %s', (_, length, least) => {
-    expect(timingNeeds(longerThan(least), paused(length), { property })).toEqual([]);
-  });
-
-  test.each([
-    ['drift', clockDrift({ node: 'n1', ppm: 200_000, at: s(1), for: s(5) }), ({ ppm }) => ppm >= 50_000],
-    ['skew', clockOffset({ node: 'n1', by: s(4), at: s(1), for: s(5) }), ({ by }) => by >= s(1)],
-  ])('is listed only as %s', (kind, fault, fails) => {
-    const runs = runsWhere(({ faults }) => fails(faults[0]));
-    expect(timingNeeds(runs, trialOf([fault]), { property }).map((need) => need.kind)).toEqual([kind]);
-  });
-});
-
 test.each([
   ['stay where they are', [0, s(11)], true],
   ['move towards each other', [s(2), s(5)], true],
@@ -340,70 +284,154 @@ test.each([
   expect(names.rarest(step, step.actions).action.verb).toBe(expected);
 });
 
-describe('the choices of an exercise', () => {
-  const use = (fields) => ({ action: 'use', ...fields });
-  const callsIn = (choices) => Object.values(choices).filter(({ action }) => action);
-  const numbered = (calls) => Object.fromEntries(calls.map((call, i) => [`call ${i + 1}`, call]));
-  const shrunk = (choices, fails, calmChoices = {}) =>
-    after(
-      (m) => shrinkChoices(m, { choices, calmChoices }),
-      trialOf([]),
-      ({ limited }) => fails(callsIn(limited.choices), limited.choices),
-    ).limited?.choices;
+describe('the limits of the scenario', () => {
+  const permanent = trialOf(parseSchedule([{ kind: 'stall', node: 'n1', at: '1s', stays: true }]));
+  const healing = trialOf(parseSchedule([{ kind: 'stall', node: 'n1', at: '1s', for: '1s' }]));
 
   test.each([
-    [
-      'unneeded calls, fields and waits go, and ids start at 1',
-      { 'call 3': use({ at: 9 }), 'call 7': use({ key: 'b', cancel: 4 }), 'task(3) #1': { wait: 5 } },
-      (calls) => calls.some(({ key }) => key === 'b'),
-      { 'call 1': use({ key: 'b' }) },
-    ],
-    [
-      'references follow the new ids',
-      { 'call 4': use(), 'call 9': use({ after: 'call 4' }), 'db.set(a, 9) #1': { fails: true } },
-      (calls, all) => calls.length > 1 && calls[1].after in all && Object.values(all).some(({ fails }) => fails),
-      { 'call 1': use(), 'call 2': use({ after: 'call 1' }), 'db.set(a, 2) #1': { fails: true } },
-    ],
-    ['ids stay if the failure needs them', { 'call 4': use() }, (_, all) => 'call 4' in all, { 'call 4': use() }],
-    [
-      'times start at 0, and numbers become round with their sign',
-      numbered([use({ at: 1_000, cancel: -7 }), use({ at: 1_347, ends: 275 })]),
-      ([a, b]) => b?.at - a?.at >= 330 && b.at - a.at < 400 && a.cancel < 0 && b.ends >= 200,
-      numbered([use({ at: 0, cancel: -1 }), use({ at: 340, ends: 200 })]),
-    ],
-    [
-      'microtasks keep only their order',
-      numbered([use({ microtasks: 8 }), use({ microtasks: 5 }), use()]),
-      ([a, b, c]) => c !== undefined && a.microtasks > b.microtasks,
-      numbered([use({ microtasks: 2 }), use({ microtasks: 1 }), use()]),
-    ],
-    [
-      'a call goes together with the use of a fake that it causes',
-      { ...numbered([use(), use(), use()]), 'connect() #3': { fails: true } },
-      (calls, all) => all[`connect() #${calls.length}`]?.fails === true && calls.length > 0,
-      { 'call 1': use(), 'connect() #1': { fails: true } },
-    ],
-    [
-      'a cancellation waits for fewer fakes when a call goes',
-      numbered([use(), use(), use({ ends: 3 })]),
-      (calls) => calls.at(-1)?.ends === calls.length,
-      numbered([use({ ends: 1 })]),
-    ],
-    [
-      'many calls become a plain burst',
-      { ...numbered(Array.from({ length: 40 }, (_, at) => use({ at }))), 'task() #2': { wait: 70 } },
-      (calls, all) => calls.length >= 19 && 'task() #2' in all,
-      { ...numbered(Array(19).fill(use())), 'task() #2': {} },
-    ],
-  ])('%s', (_, choices, fails, expected) => {
-    expect(shrunk(choices, fails)).toEqual(expected);
+    [permanent, ['pause'], 'stall'],
+    [permanent, ['crash'], 'pause'],
+    [healing, ['pause'], 'pause'],
+  ])('keep a permanent fault from a kind that must heal: %#', (trial, mustHeal, kind) => {
+    expect(after(weakenFaults, trial, always, { scenario: limitedTo({ mustHeal }) }).faults[0].kind).toBe(kind);
   });
 
-  test('the calls of the test of recovery join the workload if the failure needs them', () => {
-    const fails = (calls) => calls.some(({ key }) => key === 'c');
-    expect(shrunk({ 'call 1': use() }, fails, { 'call 2': use({ key: 'c' }) })).toEqual({
-      'call 1': use({ key: 'c' }),
-    });
-    expect(shrunk({ 'call 1': use() }, fails)).toBeUndefined();
+  test('do not keep a given fault that already exceeds them from being shrunk', () => {
+    const trial = trialOf([pause({ node: 'n1', at: s(1), for: s(8) })]);
+    const scenario = limitedTo({ maxPause: '1ms', kinds: ['crash'] });
+    expect(after(shortenFaults, trial, always, { scenario }).faults[0].for).toBeLessThan(s(1));
   });
+
+  test.each([
+    ['n3', s(3), true],
+    ['n1', s(3), true],
+    ['n2', s(3), false],
+    ['n3', s(2), true],
+    ['n3', s(2) - 1, false],
+    ['n3', s(7), true],
+    ['n3', s(7) + 1, false],
+  ])('admit a fault that moves to %s at %i µs: %s', (node, at, isAdmitted) => {
+    const before = trialOf([down(1, s(4))]);
+    const bounds = new FaultBounds(limitedTo({ spare: ['n1', 'n2'], quietBefore: '2s', quietAfter: '4s' }), before);
+    expect(bounds.admit([{ ...before.faults[0], node, at }], before.faults)).toBe(isAdmitted);
+  });
+});
+
+test('a candidate outside the bounds takes no run, and one that passes is kept where its steps have moved', () => {
+  const trial = trialOf([down(1), down(2)]);
+  const moved = trialOf([down(2, s(5))]);
+  const dropFirst = (m) => m.acceptFaults('faults', trial.faults.slice(1));
+  const reanchoring = (isAdmitted) => ({ bounds: { admit: () => isAdmitted }, retry: () => moved });
+  expect(after(dropFirst, trial, always, { reanchoring: reanchoring(false) })).toMatchObject({ ...trial, tried: [] });
+  expect(after(dropFirst, trial, () => false, { reanchoring: reanchoring(true) }).faults).toEqual(moved.faults);
+});
+
+test('an earlier trial is restored with its nodes and its steps', () => {
+  const trial = trialOf([down(1)]);
+  const counts = [];
+  const pass = (m) => {
+    removeNodes(m);
+    counts.push(m.nodeNames.length);
+    m.restore(trial, { time: 1 });
+    counts.push(m.nodeNames.length);
+  };
+  const { params, steps } = after(pass, trial, always);
+  expect([counts, params, steps]).toEqual([[2, 6], { nodes: 6 }, { time: 1 }]);
+});
+
+test.each([
+  [{ kind: 'loss', probability: 1, from: ['n1', 'n3'], to: '*' }, [{ from: ['n1'], to: '*' }]],
+  [{ kind: 'loss', probability: 1, from: ['n1'], to: ['n3'] }, []],
+  [{ kind: 'partition', groups: [['n1', 'n4'], ['n3'], ['*']] }, [{ groups: [['n1'], ['*']] }]],
+  [{ kind: 'partition-partial', pairs: ['n2', 'n3'].map((id) => ['n1', id]) }, [{ pairs: [['n1', 'n2']] }]],
+])('with two nodes left, %j becomes %j', (fault, expected) => {
+  const known = knownTargets(topologyOf(pair, { nodes: 2 }).nodes);
+  expect(pruned(parseSchedule([{ ...fault, at: '1s', for: '1s' }]), known)).toMatchObject(expected);
+});
+
+test.each([
+  ['removeFaults', removeFaults],
+  ['trimFaults', likely.trimFaults],
+  ['isolateTrigger', likely.isolateTrigger],
+])('%s finds one fault among 64 in a logarithmic number of runs', (_, pass) => {
+  const trial = trialOf(Array.from({ length: 64 }, (_, i) => down(i === 2 ? 2 : 1, i * ms(100), ms(50))));
+  const kept = after(pass, trial, needs('2'));
+  expect([nodesOf(kept), kept.tried.length < 16]).toEqual(['2', true]);
+});
+
+test('the last faults are kept with those that are still active', () => {
+  const stays = { ...crash({ node: 'n1', at: 0 }), stays: true };
+  const trial = trialOf([stays, destroy({ node: 'n2', at: s(1) }), down(3, s(2), s(3)), down(4, s(5)), down(5, s(7))]);
+  expect(nodesOf(after((m) => likely.keepLastFaults(m, 2), trial, needs('5')))).toBe('1345');
+});
+
+test.each([
+  ['trimFaults', likely.trimFaults],
+  ['isolateTrigger', likely.isolateTrigger],
+])('%s removes a fault that is unnecessary only if the others follow their steps', (_, pass) => {
+  const trial = trialOf([down(1), down(2), down(3)]);
+  const moves = [];
+  const retry = (_from, next) => (moves.push(nodesOf(next)), needs('3')(next) ? next : undefined);
+  const kept = after(pass, trial, needs('23'), { reanchoring: { bounds: { admit: always }, retry } });
+  // Moving takes further runs, so the faults that can simply go have gone before.
+  expect([nodesOf(kept), moves.join().includes('1')]).toEqual(['3', false]);
+});
+
+test('the last suspect alone is kept if it fails where it follows its step', () => {
+  const trial = trialOf([down(1), down(2), down(3)]);
+  const reanchoring = { bounds: { admit: always }, retry: (_, next) => next };
+  const pass = (m) => likely.keepSuspects(m, { verdicts: [], faults: [] });
+  expect(nodesOf(after(pass, trial, needs('123'), { reanchoring }))).toBe('3');
+});
+
+test('a trigger on the links of many components is narrowed to two', () => {
+  const scenario = {
+    ...pair,
+    build({ world }) {
+      for (const role of 'abc') world.node(role, { actor: defineActor({ role, init: () => ({}) }) });
+    },
+  };
+  const trial = trialOf([loss({ from: ['a'], to: ['a', 'b', 'c'], probability: 1, at: s(1), for: s(1) })]);
+  const keptFor = (id) =>
+    after(likely.isolateTrigger, trial, ({ faults }) => faults[0]?.to.includes(id) === true, { scenario }).faults[0].to;
+  expect([...'ac'].map(keptFor)).toEqual([['a', 'c'], ['c']]);
+});
+
+test('a rare loss is narrowed to its link before it becomes likely, and other faults stay as they are', () => {
+  const rare = loss({ from: ['n1', 'n3'], to: ['n2'], probability: 0.01, at: 0, for: s(9) });
+  const usual = loss({ id: 'U', from: ['n4', 'n5'], to: ['n2'], probability: 0.9, at: 1, for: s(9) });
+  const fails = ({ faults: [first, second, third] }) =>
+    first.from?.includes('n1') === true && second?.kind === 'loss' && (third !== undefined || first.probability > 0.1);
+  const kept = (options) => after((m) => tryOtherSeeds(m, options), trialOf([rare, usual, down(1)]), fails).faults;
+  expect(kept({ mayRaiseProbabilities: true })).toMatchObject([{ from: ['n1'], probability: 0.5 }, usual]);
+  expect(kept()).toHaveLength(3);
+});
+
+test.each([
+  [{ kind: 'crash', node: 'n1', at: '1s' }, true],
+  [{ kind: 'connection-reset', at: '1s' }, false],
+  [{ kind: 'crash', node: 'n1', at: '1s', for: '1s' }, true],
+  [{ kind: 'crash', node: 'n1', at: '1s', for: '999ms' }, false],
+])('%j overlaps a fault at 2 s: %s', (fields, expected) => {
+  const [fault] = parseSchedule([fields]);
+  expect([overlap(fault, down(2)), overlap(down(2), fault)]).toEqual([expected, expected]);
+});
+
+test.each([
+  [s(1), ms(10)],
+  [ms(20), ms(1)],
+])('a fault of %i µs is shortened to a multiple of %i µs', (length, grain) => {
+  const fails = ({ faults }) => faults[0].at === 0 && faults[0].for > 0.3 * length;
+  const [fault] = after(shortenFaults, trialOf([down(1, 0, length)]), fails).faults;
+  expect([fault.for % grain, fault.for < 0.41 * length]).toEqual([0, true]);
+});
+
+test('the last faults are tried in ever larger numbers', () => {
+  const trial = trialOf([1, 1, 1, 1, 2, 3, 4, 5].map((n, i) => down(n, s(i), ms(1))));
+  expect(nodesOf(after((m) => likely.keepLastFaults(m, 2), trial, needs('25')))).toBe('2345');
+});
+
+test('a round time takes no run, and a length is never more than doubled', () => {
+  for (const fault of [down(1), down(1, s(1), 499)])
+    expect(after(roundTimes, trialOf([fault]), always).tried).toEqual([]);
 });
