@@ -1,9 +1,21 @@
 /** A request passes through load balancers and rate limiters to served nodes. */
+import { getEventListeners } from 'node:events';
 import { expect, test } from '@jest/globals';
 import { contentRouting, loadBalancer, requestKey, roundRobin, sourceHash } from '../../models/balancer/index.ts';
 import { limiter, tokenBucket } from '../../models/limiter/index.ts';
-import { always, asyncNodes, crash, defineScenario, holds, inOwnTurn, kill, run } from '../../sim/index.ts';
-import { now, sleep } from '../async/play.ts';
+import {
+  always,
+  asyncNodes,
+  crash,
+  defineActor,
+  defineScenario,
+  finalState,
+  holds,
+  inOwnTurn,
+  kill,
+  run,
+} from '../../sim/index.ts';
+import { now, play, sleep } from '../async/play.ts';
 
 const whoAmI = (id) => async (request) => new Response(`${id} ${request.method} ${await request.text()}`.trim());
 
@@ -174,4 +186,88 @@ test('a keep-alive probe ends a request only if the balancer has crashed', async
   expect(await through(patient, client, { handler })).toEqual(['late', 100]);
   const faults = [crash({ node: 'front', at: '1s', for: '150s' })];
   expect(await through(patient, client, { handler, faults })).toEqual(['ECONNRESET', 60]);
+});
+
+test('a limiter tells its limit and the time until it is full, and only on request', async () => {
+  const client = async () => [...(await fetch('http://front/')).headers].filter(([name]) => name.startsWith('x-rate'));
+  const policy = tokenBucket({ rate: 1, per: '2s', burst: 3 });
+  expect(Object.fromEntries(await through(limited({ policy, headers: true }), client))).toEqual({
+    'x-ratelimit-limit': '3',
+    'x-ratelimit-remaining': '2',
+    'x-ratelimit-reset': '2',
+  });
+  expect(await through(limited({ policy }), client)).toEqual([]);
+});
+
+test('a model sees the path with and without its query, and whether the method only reads', async () => {
+  const seen = [];
+  const keyOf = (_, { key, endpoint, op }) => (seen.push(`${op} ${endpoint} ${key}`), key);
+  await through(limited({ keyOf }), async () => [await get('/a?b'), await get('/c', { method: 'DELETE' })]);
+  expect([...new Set(seen)]).toEqual(['read /a /a?b', 'write /c /c']);
+});
+
+test('a request that is aborted while its body is read does not leave, and a finished one keeps no listener', async () => {
+  let calls = 0;
+  const handler = () => () => new Response(++calls);
+  const client = async () => {
+    const [impatient, patient] = [new AbortController(), new AbortController()];
+    calls = 0;
+    const aborted = get('/', { method: 'PUT', body: new Blob(['a']), signal: impatient.signal });
+    impatient.abort();
+    const results = [await aborted, await sleep(100).then(() => get('/', { signal: patient.signal }))];
+    return [...results, getEventListeners(patient.signal, 'abort').length];
+  };
+  expect(await through(balancer(), client, { handler })).toEqual(['AbortError', '1', 0]);
+});
+
+/** Plays a client of `api`, which serves after 1 s, and responds after `delay`. */
+function behindBalancer(client, { delay = 0, actor = balancer({ timeout: '1h' }), ...setting } = {}) {
+  const respond = () => sleep(delay).then(() => new Response());
+  const main = (node) => (node.id === 'api' ? sleep(1000).then(() => node.serve({ fetch: respond })) : client(node));
+  const around = (world, [api]) => {
+    world.links({ transport: 'stream', connections: 'pooled' });
+    world.node('front', { actor: actor([api]) });
+  };
+  return play(main, { ids: ['api', 'ann'], around, ...setting });
+}
+
+test.each([
+  ['ok', 'waits for a backend that serves late', 2000],
+  ['info', 'is aborted after it has left', 500],
+])('an operation is %s if its request %s', async (outcome, _, patience) => {
+  const request = () => fetch('http://front/', { signal: AbortSignal.timeout(patience) }).then(({ ok }) => ok);
+  const { operations } = await behindBalancer((node) => node.operation({ f: 'get' }, request).catch(() => {}));
+  expect(operations).toMatchObject([{ outcome }]);
+});
+
+const frontCrashes = [crash({ node: 'front', at: '2s', for: '1h' })];
+
+test.each([
+  ['that has been answered', { duration: '20s', delay: 0, faults: frontCrashes }, undefined],
+  ['that has just left', { duration: '5s' }, undefined],
+  ['to a balancer that has crashed', { duration: '5s', faults: frontCrashes }, 60.5],
+  ['without keep-alive', { duration: '5s', faults: frontCrashes, options: { keepAlive: false } }, undefined],
+  ['that has been stuck for 15 s', { duration: '15500ms' }, 300.5],
+  ['that a probe has ended', { duration: '70s', faults: frontCrashes }, undefined],
+  ['of a client that is gone', { duration: '20s', faults: [crash({ node: 'ann', at: '2s', for: '1h' })] }, undefined],
+])('the result tells when a request %s would end', async (_, setting, seconds) => {
+  const client = () => sleep(500).then(() => fetch('http://front/').catch(() => {}));
+  const checks = () => [finalState('never', () => false)];
+  const { connectionsDueAt } = await behindBalancer(client, { delay: 900_000, checks, ...setting });
+  expect(connectionsDueAt && connectionsDueAt / 1e6).toBe(seconds);
+});
+
+test.each([
+  [499, 2],
+  [500, 1],
+])('a backend that answers %i gets %i of four requests, because only a failure ejects it', async (status, count) => {
+  const handler = (id) => () => new Response('', { status: id === 'api1' ? status : 200 });
+  const front = balancer({ passive: { failures: 1, maxEjected: 1 } });
+  const results = await through(front, async () => [...(await twice()), ...(await twice())], { handler });
+  expect(results.filter((one) => one === status)).toHaveLength(count);
+});
+
+test('a model that answers by itself is an error in the set-up', async () => {
+  const actor = () => defineActor({ role: 'echo', init: () => ({}), on: { GET: () => 'text' } });
+  await expect(behindBalancer(() => fetch('http://front/'), { actor })).rejects.toMatchObject({ value: 'front' });
 });
