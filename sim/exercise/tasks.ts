@@ -25,7 +25,7 @@ export class Tasks {
   private readonly options: TaskOptions;
   private readonly order: Guarantee | undefined;
   private readonly uses = new Map<Call, Use[]>();
-  /** The latest call whose task has started. */
+  /** The call whose task has started last. Until the order is violated, no later call's has. */
   private latest: Call | undefined = undefined;
 
   constructor(journal: Journal, calls: Calls, dependency: Dependency, options: TaskOptions) {
@@ -93,7 +93,7 @@ export class Tasks {
 
   private checkOrder(call: Call, use: Use): void {
     const { order, latest, journal } = this;
-    if (latest === undefined || latest.began < call.began) this.latest = call;
+    this.latest = call;
     if (order === undefined || latest === undefined) return;
     order.observed ??= () => `${plural(this.uses.size, 'task')} started in order`;
     if (latest.began < call.began) return;

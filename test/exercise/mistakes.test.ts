@@ -19,6 +19,13 @@ test.each([
   expect(() => exercise({ name: 'probe', timescale: '1s', setUp, ...fields })).toThrow(errorIn(field));
 });
 
+test('a timescale is from 2 ms to 24 h, and only a number gets advice about its unit', () => {
+  const create = (timescale) => () => exercise({ name: 'probe', timescale, setUp });
+  for (const timescale of ['2ms', '24h']) expect(create(timescale)).not.toThrow();
+  expect(create(200)).toThrow("'200ms'");
+  expect(create('1ms')).toThrow(/24 h\.?$/);
+});
+
 const withTool = (use) => (t) => {
   try {
     use(t);
@@ -39,6 +46,16 @@ test.each([
   ["t.fake('a').onceFor", (t) => t.fake('a', { inOrder: true })],
   ["t.fake('a').onceFor", (t) => t.fake('a', { onceFor: 'push' })],
   ["t.fake('a').avoided.for", (t) => t.fake('a', { avoided: { failures: 2 } })],
+  ["t.fake('a').avoided", (t) => t.fake('a', { avoided: true })],
+  ["t.fake('a').avoided.failures", (t) => t.fake('a', { avoided: { within: '1s', failures: 2 } })],
+  ["t.fake('a').rateLimit", (t) => t.fake('a', { rateLimit: 2 })],
+  ["t.fake('a').rateLimit.fixed", (t) => t.fake('a', { rateLimit: { limit: 2, window: '1s', fixed: 1 } })],
+  ["t.fake('a').rateLimit.burst", (t) => t.fake('a', { rateLimit: { limit: 2, window: '1s', burst: 1 } })],
+  ["t.fake('a').onceFor", (t) => t.fake('a', { onceFor: [] })],
+  ["t.fake('a').onceFor", (t) => t.fake('a', { retries: 1 })],
+  ['the text of t.check', (t) => t.check(true, ' ')],
+  ['the text of t.check', (t) => Array.from({ length: 201 }, (_, i) => t.check(true, `value ${i}`))],
+  ['t.calm', (t) => t.calm(() => t.calm(() => {}))],
   ["t.store('a')", (t) => t.store('a', { ttl: '1s' })],
   ["t.store('a')", (t) => t.store('a', { reads: 'use' })],
   ['the name of a fake', (t) => t.fake({ atOnce: 2 })],
@@ -62,6 +79,7 @@ test.each([
 
 test.each([
   ['the result of setUp', () => {}],
+  ['the result of setUp', () => [() => {}]],
   [
     'the result of setUp',
     () =>
@@ -96,4 +114,10 @@ test('a class that keeps the fake of an earlier run is rejected', async () => {
 
 test('an exception of setUp fails the run', async () => {
   await expect(play(exerciseOf(() => Promise.reject(new Error('no config'))))).rejects.toThrow(/no config/);
+});
+
+test('a run may have 200 checks of its own, and repeat them', async () => {
+  const repeat = (t) => Array.from({ length: 400 }, (_, i) => t.check(true, `value ${i % 200}`));
+  const { verdicts } = await play(exerciseOf(withTool(repeat)));
+  expect(verdicts.filter(({ message }) => message === 'true 2 times')).toHaveLength(200);
 });
