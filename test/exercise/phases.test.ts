@@ -158,9 +158,15 @@ describe('the longest wait', () => {
     expect(verdictOf(await play(polling(length, declare), ONE_CALL), SETTLES).status).toBe(status);
   });
 
-  test('is an hour for an idle class, however many events came before, and starts again when a call settles', async () => {
+  test('counts only its own events', async () => {
+    const use = async ({ n }) => {
+      if (n === 0) while (now() < 100_000) await sleep(now() < 3_000 ? 1 : 1_000);
+    };
+    expect(verdictOf(await play(damageable(use), ONE_CALL), SETTLES).status).toBe('held');
+  });
+
+  test('is an hour for an idle class, and starts again when a call settles', async () => {
     const use = async ({ id }) => {
-      if (id === 1) for (let n = 0; n < 3_000; n++) await sleep(1);
       await sleep([0, 3_500_000, 7_000_000][id] ?? 0);
     };
     const result = await play(
