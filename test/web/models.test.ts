@@ -210,7 +210,8 @@ test('a request that is aborted while its body is read does not leave, and a fin
   let calls = 0;
   const handler = () => () => new Response(++calls);
   const client = async () => {
-    const [impatient, patient] = [new AbortController(), new AbortController()];
+    const impatient = new AbortController();
+    const patient = new AbortController();
     calls = 0;
     const aborted = get('/', { method: 'PUT', body: new Blob(['a']), signal: impatient.signal });
     impatient.abort();
