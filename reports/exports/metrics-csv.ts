@@ -39,7 +39,7 @@ function* rowsOf({ scenario, seed, metrics }: RunResult): Generator<readonly Cel
     const at = [scenario, seed, scope, name, 'histogram'];
     for (const [statistic, amount] of Object.entries(summary)) yield [...at, statistic, '', amount as number];
   }
-  for (const { scope, name, value } of figures) yield [scenario, seed, scope, name, 'amount', 'last', '', value ?? ''];
+  for (const { scope, name, value } of figures) yield [scenario, seed, scope, name, 'figure', 'last', '', value ?? ''];
   for (const { scope, name, changes } of marks) {
     for (const [since, state] of changes) yield [scenario, seed, scope, name, 'mark', 'state', since, state];
   }
