@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { withPageEngine } from '../../cli/html/engine.ts';
 import { loadBundle, loadFile } from '../../cli/load/load-scenario.ts';
 import { run } from '../../dist/sim/index.js';
 import { temporaryProjects } from '../programs/project.ts';
+import { runOrrery } from '../support/command.ts';
 
 const project = temporaryProjects();
 
@@ -52,18 +54,19 @@ test.each([`import { writeFileSync as f } from 'node:fs';`, `import { connect as
 );
 
 test.each(["import fs from 'node:fs/promises'", "import all from 'node:fs'; const fs = all.promises"])(
-  'a write after %s leaves the run undecided, even if the error is caught',
-  async (line) => {
-    const { scenario } = await loadWith({
+  'a write after %s leaves the run undecided, even if the error is caught @slow',
+  (line) => {
+    const cwd = project({
       'scenario.ts': `${line};
         import { always, defineScenario, holds } from 'orrery';
-        const start = () => { try { fs.writeFile('', ''); } catch {} };
+        const start = () => { try { fs.writeFile('written.txt', ''); } catch {} };
         export default defineScenario({
           name: 'writes', question: 'Does it write?', duration: '1s', expect: holds(),
           build: ({ world }) => ({ node: world.node('a', { actor: { role: 'writer', init: () => ({}), start } }) }),
           checks: () => [always('nothing', () => true)],
         });`,
     });
-    expect(run(scenario).status).toBe('undecided');
+    expect(runOrrery(['run', 'scenario.ts'], { cwd }).status).toBe(3);
+    expect(existsSync(join(cwd, 'written.txt'))).toBe(false);
   },
 );
