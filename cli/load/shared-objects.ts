@@ -1,5 +1,5 @@
 /**
- * Finds out whether a scenario has left a trace in its thread. Its modules are evaluated anew for each search, but the globals and
+ * Finds out whether a scenario has left a trace in its thread. Its modules are evaluated again for each search, but the globals and
  * Node's modules are not, so a thread in which they have changed must not run another search.
  */
 import { EventEmitter } from 'node:events';

@@ -4,7 +4,7 @@
  * the next request as a line of JSON.
  */
 
-/** The environment variable for `outlineFile`. Its presence also tells the command that it searches for a test. */
+/** The environment variable for `outlineFile`. If it is set, the command searches for a test. */
 export const OUTLINE_VARIABLE = 'ORRERY_OUTLINE_FILE';
 
 export interface SearchRequest {

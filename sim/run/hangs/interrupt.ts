@@ -124,7 +124,7 @@ function discardJobs(): void {
     else block();
   };
   const hook = createHook({ before }).enable();
-  // Async hooks are not told of the promises that a run has created.
+  // Async hooks are not notified of the promises that a run has created.
   const stopBlocking = builtIn('node:v8').promiseHooks.onBefore(block);
   while (!returnsWithin(DISCARD_MS, () => realProcess()._tickCallback())) leaveAsyncHooks();
   isDiscarding = false;
