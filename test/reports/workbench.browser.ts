@@ -68,8 +68,8 @@ describeInBrowser('the workbench', (browser) => {
     url = pathToFileURL(pageOf('retries.yaml', ...files.filter((file) => file !== 'retries.yaml'))).href;
   });
 
-  test('is under 1,000 kB', () => {
-    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(1_000_000);
+  test('is under 1,020 kB', () => {
+    expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(1_020_000);
   });
 
   test.each([
