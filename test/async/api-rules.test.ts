@@ -155,3 +155,36 @@ test('an operation that shrinking has kept waits for its original time', async (
 test('a handle of the host that no replaced function has refused fails the run at the end of its turn', async () => {
   expect((await play(() => void new Resolver())).error).toMatch(/api-rules\.test\.ts:\d+.* is real I\/O/);
 });
+
+test.each([
+  ['a rejection', () => reject('full'), ['fail', 'full']],
+  ['another error', () => new RangeError('bad'), ['info', 'RangeError: bad']],
+])('the history has the outcome and the reason of an operation that throws %s', async (_, errorOf, expected) => {
+  const main = (node) => caught(() => node.operation({ f: 'save' }, () => Promise.reject(errorOf())));
+  const [{ outcome, error }] = (await play(main)).operations;
+  expect([outcome, error]).toEqual(expected);
+});
+
+test('the API and the storage of a node are left out of the state that shows them', async () => {
+  const main = (node, note) => note(JSON.stringify({ node, storage: node.storage, n: 1 }));
+  expect(await notesOf(main)).toEqual(['{"n":1}']);
+});
+
+test('an unknown node is rejected with a similar name, or else with all names', async () => {
+  const errorFor = async (to) => (await play((node) => node.send(to, 'm'), { ids: ['leader', 'follower'] })).error;
+  const names = async (to) => (await errorFor(to)).split(`node ${to}`)[1].match(/leader|follower/g);
+  expect([await names('leeder'), await names('x')]).toEqual([['leader'], ['leader', 'follower']]);
+});
+
+test('messages and the segments of connections count as traffic', async () => {
+  const main = async (node) => {
+    if (node.id === 'b') return [node.listen(ignore), node.accept(ignore)];
+    node.send('b', 'm');
+    (await node.connect('b')).send('data');
+  };
+  const { traffic } = await inOwnTurn(() => run(scenarioOf(main, { ids }), { traffic: { every: '5s' } }));
+  expect(traffic.links).toMatchObject([
+    { from: 'a', to: 'b', messages: [3] },
+    { from: 'b', to: 'a', messages: [1] },
+  ]);
+});

@@ -110,3 +110,16 @@ test.each([
   );
   expect(actorWarnings).toHaveLength(warnings);
 });
+
+test('a reset is not answered, so two ends that have forgotten their connection fall silent', async () => {
+  const client = (connection) => sleep(500).then(() => connection.send('late'));
+  const faults = [kill({ node: 'b', at: '499ms', for: '1ms' }), connectionReset({ from: 'a', to: 'b', at: '502ms' })];
+  const eventsIn = async (duration) => (await play(pair(client), { ids, faults, duration })).engine.events;
+  expect(await eventsIn('4s')).toBe(await eventsIn('2s'));
+});
+
+test('messages that wait for a listener are followed by the close', async () => {
+  const server = (connection, note) => setTimeout(listen, 1_000, connection, note);
+  const client = (connection) => [connection.send(1), connection.send(2), connection.close()];
+  expect(await notesOf(pair(client, server), { ids })).toEqual([1, 2, 'closed']);
+});

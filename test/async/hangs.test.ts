@@ -105,6 +105,13 @@ describe('an operation that never ends', () => {
     const main = (node) => ['get', 'get', 'put'].forEach((f) => node.operation({ f }, forever));
     expect(outcomeOf(await play(main, { checks: () => [] }))).toEqual(['violated', ['put']]);
   });
+
+  test('is advised to become a failure only if it is none yet', async () => {
+    const main = (node) => ['get', 'put'].forEach((f) => node.operation({ f }, forever));
+    const advised = async (setting) =>
+      warningsIn(await play(main, setting)).map(({ message }) => message.includes('defaultChecks: true'));
+    expect([await advised({}), await advised({ checks: () => [] })]).toEqual([[true, true], [false]]);
+  });
 });
 
 describe('there is no alarm', () => {
@@ -152,6 +159,25 @@ describe('there is no alarm', () => {
     const faults = windows.map(([start, length]) => pause({ node: 'b', at: ms(start), for: ms(length) }));
     const status = runs === 1 ? 'held' : 'violated';
     expect(await decide(main, { ids: ['a', 'b'], faults })).toEqual({ status, runs });
+  });
+
+  test('before an operation has waited twice as long as a late, quick one', async () => {
+    const main = async (node) => {
+      await sleep(3_000);
+      for (const work of [() => sleep(500), forever]) await node.operation({ f: 'take' }, work);
+    };
+    expect([await decide(main, { duration: '4400ms' }), await decide(main, { duration: '4600ms' })]).toEqual([
+      { status: 'held', runs: 1 },
+      { status: 'violated', runs: 2 },
+    ]);
+  });
+
+  test.each([
+    ['short', 100, 2],
+    ['long', 1_500, 1],
+  ])('and a further run for a warning only if the pending timers are short: %s', async (_, length, runs) => {
+    const main = client(() => sleep(1).then(() => (setInterval(() => {}, length), forever())), { at: 3_000 });
+    expect((await decide(main, { options: { defaultChecks: undefined } })).runs).toBe(runs);
   });
 
   test('for an operation whose timer outlasts the extension', async () => {

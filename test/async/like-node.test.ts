@@ -103,6 +103,16 @@ const CASES = {
     await new Promise((resolve) => port2.close(resolve));
     port1.postMessage(2);
   }),
+  'a port delivers each later message to its listener, and none after its close': noted(async (note) => {
+    const { port1, port2 } = new MessageChannel();
+    port2.on('message', note);
+    await sleep(2);
+    for (const n of [1, 2, 3]) port1.postMessage(n);
+    for (let i = 0; i < 8; i++) await sleep(1);
+    note('idle');
+    port1.close();
+    port1.postMessage(4);
+  }),
   'the listeners of the process': noted((note) => {
     note(process.once('orrery-test', note) === process);
     note(process.listenerCount('orrery-test'));
@@ -125,6 +135,7 @@ test('the errors of computations have the class and the code that they have on t
         () => crypto.subtle.digest('none', new Uint8Array()),
         () => promisify(crypto.pbkdf2)('a', 'b', 1, 4, 'sha1'),
         () => new Promise((resolve) => crypto.checkPrime(7n, (...results) => resolve(results[1]))),
+        () => new Promise((resolve) => crypto.hkdf('sha1', 'a', 'b', 'c', 1, resolve)),
       ].map(outcome),
     );
   expect(await notesOf(async (_, note) => note(await work()))).toEqual([await work()]);
@@ -183,4 +194,14 @@ test('an exception in a listener for uncaught exceptions fails the run', async (
     setTimeout(() => JSON.parse('first'), 1);
   };
   expect((await play(main)).error).toMatch(/second/);
+});
+
+test('a write to stdout takes text or bytes, reports no back-pressure, and calls back', async () => {
+  const notes = [];
+  const main = () => {
+    notes.push(process.stdout.write('text\n'));
+    process.stdout.write(Buffer.from('bytes\n'), () => notes.push('written'));
+  };
+  const { output, status } = await play(main);
+  expect([status, notes, output.lines.map(({ text }) => text)]).toEqual(['held', [true, 'written'], ['text', 'bytes']]);
 });

@@ -100,3 +100,31 @@ test('if the fsync after a kill fails, a read does not return the writes that it
   const faults = [kill({ node: 'a', at: '10ms', for: '10ms' }), fsyncFail({ node: 'a', at: '15ms', for: '1s' })];
   expect(await notesOf(main, { options, faults })).toEqual(['']);
 });
+
+test('a failed fsync does not fail a later write that was already waiting for its own', async () => {
+  const main = async ({ storage }, note) => {
+    const put = (key, at) => sleep(at).then(() => outcome(storage.put(key, 1)));
+    note([...(await Promise.all([put('a', 10), put('b', 150)])), await keysOf(storage)]);
+  };
+  const faults = [fsyncFail({ node: 'a', at: '0s', for: '250ms' })];
+  expect(await notesOf(main, { options, faults })).toEqual([['fsync-failed', 'undefined', 'b']]);
+});
+
+test('a prefix selects its keys among earlier and later ones, in both directions', async () => {
+  const main = async ({ storage }, note) => {
+    await storage.batch([...'abcde', 'f1', 'f2', 'g'].map((key) => ({ type: 'put', key, value: 1 })));
+    for (const reverse of [false, true]) note(await keysOf(storage, { prefix: 'f', reverse }));
+  };
+  expect(await notesOf(main)).toEqual(['f1f2', 'f2f1']);
+});
+
+test('a read returns the value at its start, although a later write is durable before it ends', async () => {
+  const main = async ({ storage }, note) => {
+    void storage.put('x', 'first');
+    const read = storage.get('x');
+    await sleep(1);
+    void storage.put('x', 'second');
+    note(await read);
+  };
+  expect(await notesOf(main, { options })).toEqual(['first']);
+});

@@ -129,6 +129,24 @@ test.each([
   expect([await errorOf(main), calls]).toEqual([expect.stringContaining('is a function'), []]);
 });
 
+test('the warning about a function names the whole message, or its field', async () => {
+  const warningFor = async (body) => {
+    const { actorWarnings } = await play((node) => (node.listen(ignore), node.send('a', 'm', body)));
+    return actorWarnings[0].message;
+  };
+  expect(await warningFor(ignore)).toMatch(/: the message m is a function/);
+  expect(await warningFor({ done: ignore })).toMatch(/: the field done of the message m is a function/);
+});
+
+test('a cleared timer of Node does not fire, and the others do', async () => {
+  const [saved, clear] = [setTimeout, clearTimeout].map(originalOf);
+  const main = (_, note) => {
+    clear(saved(note, 5, 'cleared'));
+    saved(note, 10, 'kept');
+  };
+  expect(await notesOf(main)).toEqual(['kept']);
+});
+
 test('a message that is named like a method of all objects has no handler', async () => {
   expect(await errorOf((node) => (node.listen({}), node.send('a', 'toString')))).toMatch(/no handler/);
   expect(await errorOf((node) => (node.listen({}), node.send('a', 'health')))).toMatch(/no handler/);

@@ -1,5 +1,6 @@
 /** Each guarantee of a fake holds for the last allowed behaviour, and is violated by the first forbidden one. */
 import { describe, expect, test } from '@jest/globals';
+import { durationText, s } from '../../sim/base/time.ts';
 import { exerciseOf, play } from './play.ts';
 import { sleep } from './systems.ts';
 
@@ -152,6 +153,21 @@ describe('a cache', () => {
     expect(await violationsOf(returning(value), calls, choices)).toMatch(expected);
   });
 
+  test.each([1, 2])('may return either of two concurrent writes if it has kept write %i to itself', async (kept) => {
+    for (const value of [1, 2]) {
+      const setUp = (t, _, db = t.store('db', { reads: 'get', writes: 'set' })) => ({
+        set: ({ key, id }) => Promise.all([sleep(20), id !== kept && db.set(key, id)]),
+        get: ({ key }) => key && value,
+      });
+      expect(await violationsOf(setUp, [set(0), set(5), get(40)])).toBe('');
+    }
+  });
+
+  test('may return a value whose load is still running, however long ago that began', async () => {
+    const choices = { 'db.get(a) #1': { reply: 500 } };
+    expect(await violationsOf(returning('initial', { ttl: '100ms' }), [load, get(300)], choices)).toBe('');
+  });
+
   test.each([
     ['initial', [load, get(110)], NONE],
     ['initial', [load, get(111)], /^expired read: .* 101ms before/],
@@ -235,6 +251,13 @@ describe('a marked action', () => {
     const setUp = marked('cancellable', () => sleep(90));
     expect(await violationsOf(setUp, [{ cancel: 5 }, { action: 'other' }], slow)).toMatch(/^needless wait/);
   });
+});
+
+test('the wait of a call that never settles counts from its start', async () => {
+  const scenario = exerciseOf(() => ({ use: () => new Promise(ignore) }));
+  const { verdicts } = await play(scenario, callsAt([100_000]));
+  const { at, sentence } = verdicts.find(({ status }) => status === 'violated').witness;
+  expect(sentence).toContain(`pending ${durationText(at - s(100))} after`);
 });
 
 test.each([

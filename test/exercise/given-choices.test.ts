@@ -143,6 +143,16 @@ test('the wall clock steps only while calls are still to come', async () => {
   expect(lines).toEqual(['10 the wall clock steps back by 30ms', '100 #1 use() is called', '100 #1 use() returns 70']);
 });
 
+test('a step of the clock has its direction, and one without an amount does nothing', async () => {
+  const choices = {
+    'call 1': { action: 'use', at: 100 },
+    'clock step 1': { at: 5 },
+    'clock step 2': { at: 9, by: 50 },
+  };
+  const { lines } = await using(() => now(), choices, {}, { clockSteps: '1s' });
+  expect([lines[0], lines[2]]).toEqual(['9 the wall clock steps forward by 50ms', '100 #1 use() returns 150']);
+});
+
 test('no call follows a closing one, and the class need not work again', async () => {
   const scenario = exerciseOf((t) => ({ use() {}, close: t.closing(ignore) }));
   const { operations, status } = await play(scenario, { 'call 1': { action: 'close' }, 'call 2': { action: 'use' } });

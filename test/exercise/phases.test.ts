@@ -89,6 +89,10 @@ describe('the test of recovery', () => {
     );
   });
 
+  test('of a class without fakes counts only the calls that succeed', async () => {
+    expect(verdictOf(await play(exerciseOf(() => ({ use() {} }))), RECOVERS).message).toMatch(/ 8 succeed$/);
+  });
+
   test('counts only the fakes with a limit, if there are any', async () => {
     const use = ({ task, log, isDamaged }) => Promise.all([serial(task), isDamaged ? serial(log) : log()]);
     expect(await recoveryOf(use, { atOnce: 2 })).toMatchObject({

@@ -66,6 +66,16 @@ test.each([
   expect(/"without":"([^"]+)"/.exec(files['r.json'])?.[1]).toBe(expected);
 });
 
+test('a report keeps the analysis of its run, which the repetition lacks', () => {
+  const result = run(scenario, FAILS);
+  const step = { number: 1, at: 0, kind: 'note', row: 0, text: 'an analysed step' };
+  const markdownOf = (given) => write(given, { kind: 'quick' }, { scenario, pageScript: 'script' })['r.md'];
+  expect([result, { ...result, steps: [step] }].map((one) => markdownOf(one).includes(step.text))).toEqual([
+    false,
+    true,
+  ]);
+});
+
 test('the last few recordings of failures are kept, and repeated otherwise', () => {
   const results = [...'abcdefg'].map((seed) => recordedRun(scenario, { ...FAILS, seed }));
   expect(results.map((result) => keptRecording(result) === result)).toEqual([false, ...Array(6).fill(true)]);
@@ -122,7 +132,8 @@ test('a scenario that could not run gets a page only if another report links to 
   const entries = ['linked', 'alone'].map((name) => ({ scenario: name, seed: '1', error: `${name} broke` }));
   const pages = {};
   const keep = (path, page) => void (pages[basename(path)] = page);
-  writeSuite(newFolder(), entries, keep, new Map([['linked', 'linked-1.html']]));
+  writeSuite(newFolder({ 'linked-1.html': '' }), entries, keep, new Map([['linked', 'linked-1.html']]));
+  expect(pages['index.html']).not.toContain('linked-1.html');
   expect(Object.keys(pages)).toEqual(['index.html', 'linked-1.html']);
   expect(['linked broke', 'alone broke'].map((text) => pages['linked-1.html'].includes(text))).toEqual([true, false]);
 });

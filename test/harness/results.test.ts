@@ -81,6 +81,7 @@ test('a missing field, a file that is no object and a damaged repro are named', 
   const damaged = { ...finding, repro: { ...finding.repro, seed: 1 } };
   const examined = [{ index: 0, property: 'p', runs: 1, finding: damaged }];
   expect(() => parseSearchFile(rest, 'file')).toThrow(/seed.*required/s);
+  expect(() => parseSearchFile({ ...file, coverage: 7 }, 'file')).toThrow(/coverage.*an object/s);
   expect(() => parseSearchFile(7, 'file')).toThrow(expect.objectContaining({ field: 'file', value: 7 }));
   expect(() => parseSearchFile({ ...file, findings: [damaged] }, 'file')).toThrow(/findings\.0\.repro/);
   expect(() => parseSearchFile({ ...file, record: { ...RECORD, examined } }, 'file')).toThrow(

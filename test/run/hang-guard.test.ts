@@ -4,6 +4,7 @@ import { expect, test } from '@jest/globals';
 import { hangGuardOf } from '../../sim/run/hangs/hang-guard.ts';
 import { hostTime, inOwnAsyncContext, returnsWithin } from '../../sim/run/hangs/interrupt.ts';
 import { hangsOf } from '../../sim/run/hangs/known-hangs.ts';
+import { Sampler } from '../../sim/run/hangs/sampler.ts';
 
 const HOUR_MS = 3_600_000;
 const custom = { guard: {}, actor: { spec: {} } };
@@ -92,6 +93,32 @@ test('after a hang, a slow event elsewhere is interrupted early, which only rais
   const before = hangs.timeoutMs(HOUR_MS);
   expect(() => guardOf(worldOf(), '1h', scenario).run(once(spin))).toThrow(/was interrupted after/);
   expect(hangs.timeoutMs(HOUR_MS)).toBeGreaterThan(before);
+});
+
+test('an event that has used up its whole timeout is a hang, with the seed', () => {
+  const scenario = {};
+  expect(() => guardOf(worldOf(), '20ms', scenario).run(once(spin))).toThrow(/did not return within 20ms.*my-seed/);
+  expect(hangsOf(scenario).has(20)).toBe(true);
+});
+
+test('a slice ends after a twentieth of the timeout, so that its last event has all of it', () => {
+  const guard = guardOf(worldOf(), '2s');
+  expect(guard.run(once(() => (busyFor(101), guard.isSliceOver())))).toBe(true);
+});
+
+test('a sampler interrupts each event that it has begun, and none after its stop', () => {
+  const sampler = new Sampler();
+  const counts = [0, 0];
+  for (const i of counts.keys()) {
+    sampler.begin(() => counts[i]++);
+    returnsWithin(60_000, () => {
+      while (counts[i] < 2);
+    });
+    sampler.stop();
+  }
+  const before = [...counts];
+  busyFor(20);
+  expect([before.map((count) => count >= 2), counts]).toEqual([[true, true], before]);
 });
 
 test('work with a timeout returns, throws what it throws, or is interrupted', () => {

@@ -79,6 +79,15 @@ describe('the choices of an exercise', () => {
       { 'call 1': use(), 'get(77) #1': { fails: true } },
     ],
     [
+      'a call goes once a wait that needed it has gone, or is shorter in a later round',
+      { ...numbered([...'abc'].map((key) => use({ key }))), 'x() #1': { wait: 5 }, 'y() #1': { wait: 70 } },
+      (calls, { 'x() #1': x, 'y() #1': y }) => {
+        const has = (key) => calls.some((call) => call.key === key);
+        return has('b') && y?.wait > 0 && (has('a') || x === undefined) && (has('c') || y.wait === 1);
+      },
+      { ...numbered([use({ key: 'b' })]), 'y() #1': { wait: 1 } },
+    ],
+    [
       'many calls become a plain burst',
       { ...numbered(Array.from({ length: 40 }, (_, at) => use({ at }))), 'task() #2': { wait: 70 } },
       (calls, all) => calls.length >= 19 && 'task() #2' in all,

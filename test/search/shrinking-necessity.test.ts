@@ -90,7 +90,7 @@ test('a wall clock that freezes needs only skew, and any other frozen clock drif
 test.each([
   ['its own kind of violation', 'a', [{ without: 'other failure', hasSameCheck: true }]],
   ['any kind', undefined, [{ without: 'still fails' }]],
-])('the necessity table for %s tells another violation of the same check apart', (_, way, expected) => {
+])('the necessity table for %s distinguishes another violation of the same check', (_, way, expected) => {
   const runs = runsWhere(always, 'eventually', { details: () => ({ witness: { subject: 'b' } }) });
   const rows = necessityOf(runs, trialOf([down(1)]), { property, way: way && `: ${way}` });
   expect(rows.map(({ without, hasSameCheck }) => ({ without, hasSameCheck }))).toEqual(expected);

@@ -216,7 +216,7 @@ test.each([
   ],
   ['a pending response', () => subscribe('/open'), ['client'], 60_200_000],
   ['an idle connection', () => fetch('http://server/'), [], undefined],
-])('after a crash of the server, the result tells whether %s waits for a probe', async (_, client, holders, dueAt) => {
+])('after a crash of the server, the result shows whether %s waits for a probe', async (_, client, holders, dueAt) => {
   const faults = [crash({ node: 'server', at: '1s', for: '1s' })];
   const { deadConnections = [], connectionsDueAt } = await resultOf(feeds, client, { ...failing, faults });
   expect([deadConnections.map(({ holder }) => holder), connectionsDueAt]).toEqual([holders, dueAt]);
@@ -281,7 +281,7 @@ const sentBy = ({ trace }, id) =>
     trace.kinds[trace.kind[row]] === 'send' && trace.nodes[trace.node[row]] === id ? trace.strings[label] : [],
   );
 
-test('a trace tells the first socket to an address from a later one, and has one close for each', async () => {
+test('a trace distinguishes the first socket to an address from a later one, and has one close for each', async () => {
   const client = async () => {
     for (const path of ['/a', '/b', '/a?again']) (await opened(new WebSocket(`ws://server${path}`))).close();
   };

@@ -113,6 +113,80 @@ test('an endless body that needs no time lets the clock advance, and is cancelle
   expect(await between(server, client)).toEqual([true, 'cancelled']);
 });
 
+test('a request adds only the headers that Node adds', async () => {
+  const names = ['accept', 'content-length', 'transfer-encoding'];
+  const server = (note) => ({ fetch: ({ headers }) => (note(names.map((name) => headers.get(name))), new Response()) });
+  const inits = [
+    {},
+    { method: 'POST', headers: { accept: 'text/csv' } },
+    { method: 'DELETE', body: 'abc' },
+    { method: 'PUT', body: new Blob(['abc']).stream(), duplex: 'half' },
+  ];
+  const client = async () => {
+    for (const init of inits) await fetch('http://server', init);
+  };
+  expect(await between(server, client)).toEqual([
+    ['*/*', null, null],
+    ['text/csv', '0', null],
+    ['*/*', '3', null],
+    ['*/*', null, 'chunked'],
+  ]);
+});
+
+test('the signal of a Request aborts its fetch, unless the options have their own', async () => {
+  const server = () => ({ fetch: () => sleep(50).then(() => new Response()) });
+  const client = async (note) => {
+    for (const init of [undefined, { signal: null }]) {
+      const request = new Request('http://server', { signal: AbortSignal.timeout(20) });
+      note(
+        await fetch(request, init).then(
+          ({ status }) => status,
+          ({ name }) => name,
+        ),
+      );
+    }
+  };
+  expect(await between(server, client)).toEqual(['TimeoutError', 200]);
+});
+
+test('a URL with its own data needs no server', async () => {
+  const client = async (note) => {
+    for (const url of ['data:,text', URL.createObjectURL(new Blob(['blob']))]) note(await (await fetch(url)).text());
+  };
+  expect(await between(() => ({ fetch: ignore }), client)).toEqual(['text', 'blob']);
+});
+
+test('an exception of a handler gives 500, and is printed as on a real server', async () => {
+  const failing = () => Promise.reject(new Error('no database'));
+  const main = (node) => (node.serve({ fetch: failing }), fetch('http://a').then(({ status }) => console.log(status)));
+  expect((await play(main)).output.lines).toMatchObject([
+    { stream: 'stderr', text: 'Error: no database' },
+    { text: '500' },
+  ]);
+});
+
+test('a close without a code has no reason, and only a complete handshake is clean', async () => {
+  const websocket =
+    (note) =>
+    (socket, { url }) => {
+      socket.addEventListener('close', ({ wasClean }) => note(`server ${wasClean}`));
+      if (url === '/close') socket.close(undefined, 'unused');
+      else socket.terminate();
+    };
+  const client = async (note) => {
+    for (const path of ['/close', '/terminate']) {
+      const { code, reason } = await nextEvent(new WebSocket(`ws://server${path}`), 'close');
+      await sleep(50).then(() => note([code, reason]));
+    }
+  };
+  expect(await between((note) => ({ websocket: websocket(note) }), client)).toEqual([
+    'server true',
+    [1005, ''],
+    'server false',
+    [1006, ''],
+  ]);
+});
+
 test('a server adds only the headers that a response lacks', async () => {
   const responses = [
     () => new Response('abc'),
@@ -288,12 +362,12 @@ test('the class WebSocket and a response look as they do in Node', async () => {
   const client = async (note) => {
     const socket = await opened();
     socket.onmessage = 'no function';
-    note([WebSocket.name, Object.keys(WebSocket), socket.protocol, socket.onmessage, String(socket)]);
+    note([WebSocket.name, Object.keys(WebSocket), socket.protocol, socket.onmessage, socket.onclose, String(socket)]);
     const { headers } = await fetch('http://server');
     note(['set', 'append', 'delete'].map((method) => thrownBy(() => headers[method]('a', 'b'))));
   };
   expect(await between(() => ({ websocket: ignore, fetch: () => new Response() }), client)).toEqual([
-    ['WebSocket', ['CONNECTING', 'OPEN', 'CLOSING', 'CLOSED'], '', null, '[object WebSocket]'],
+    ['WebSocket', ['CONNECTING', 'OPEN', 'CLOSING', 'CLOSED'], '', null, null, '[object WebSocket]'],
     Array(3).fill('TypeError'),
   ]);
 });
@@ -313,6 +387,7 @@ test.each([
   [{ giveUpAfter: '0s' }, /giveUpAfter/],
   [{ hosts: 'server' }, /asyncNodes\.hosts/],
   [{ hosts: ['server'] }, /asyncNodes\.hosts/],
+  [{ hosts: { 'x.test': 7 } }, /a node, its name, or false/],
 ])('the option %j is rejected', (options, message) => expect(play(ignore, { options })).rejects.toThrow(message));
 
 test('a cleared object store stays empty after a crash', async () => {

@@ -188,7 +188,7 @@ test('a keep-alive probe ends a request only if the balancer has crashed', async
   expect(await through(patient, client, { handler, faults })).toEqual(['ECONNRESET', 60]);
 });
 
-test('a limiter tells its limit and the time until it is full, and only on request', async () => {
+test('a limiter reports its limit and the time until it is full, and only on request', async () => {
   const client = async () => [...(await fetch('http://front/')).headers].filter(([name]) => name.startsWith('x-rate'));
   const policy = tokenBucket({ rate: 1, per: '2s', burst: 3 });
   expect(Object.fromEntries(await through(limited({ policy, headers: true }), client))).toEqual({
@@ -251,7 +251,7 @@ test.each([
   ['that has been stuck for 15 s', { duration: '15500ms' }, 300.5],
   ['that a probe has ended', { duration: '70s', faults: frontCrashes }, undefined],
   ['of a client that is gone', { duration: '20s', faults: [crash({ node: 'ann', at: '2s', for: '1h' })] }, undefined],
-])('the result tells when a request %s would end', async (_, setting, seconds) => {
+])('the result shows when a request %s would end', async (_, setting, seconds) => {
   const client = () => sleep(500).then(() => fetch('http://front/').catch(() => {}));
   const checks = () => [finalState('never', () => false)];
   const { connectionsDueAt } = await behindBalancer(client, { delay: 900_000, checks, ...setting });

@@ -1,6 +1,6 @@
 /** The events, constants and storage of a tab, as the standards and the manual describe them. */
 import { expect, test } from '@jest/globals';
-import { asyncNodes, crash, diskSlow, isolate, partition, pause } from '../../sim/index.ts';
+import { asyncNodes, crash, diskSlow, isolate, partition, partitionOneWay, pause } from '../../sim/index.ts';
 import { addServer, browserTabs } from './tabs.ts';
 
 const { notesOf, visit } = browserTabs();
@@ -90,6 +90,15 @@ test('only the faults that take a tab offline count as having had an effect', as
   expect((await visit('', { around, faults })).faults.map(({ effects }) => effects > 0)).toEqual([false, true]);
 });
 
+test('both one-way partitions that together take a tab offline have had an effect', async () => {
+  const faults = [
+    partitionOneWay({ from: ['a'], to: ['server'], at: '1s', for: '1s' }),
+    partitionOneWay({ from: ['server'], to: ['a'], at: '1s', for: '1s' }),
+  ];
+  const result = await visit('', { around: addServer, faults });
+  expect(result.faults.map(({ effects }) => effects > 0)).toEqual([true, true]);
+});
+
 test('each of two tabs notices its isolation, and none notices one that is over within its pause', async () => {
   const body = 'window.onoffline = window.ononline = ({ type }) => note(`${node.id} ${type}`);';
   const faults = ['a', 'b'].map((node, i) => isolate({ node, at: `${2 * i + 1}s`, for: '1s' }));
@@ -169,6 +178,29 @@ test('clear and delete take effect in their own boot, and each store keeps its g
     [2, 2],
     [0, 0],
   ]);
+});
+
+test('a store generates no key twice, even if the item was deleted before a crash', async () => {
+  const body = `const request = indexedDB.open('keys');
+    request.onupgradeneeded = () => request.result.createObjectStore('s', { autoIncrement: true });
+    const db = await result(request);
+    const write = (work) => result(work(db.transaction('s', 'readwrite').objectStore('s')));
+    await write((store) => store.put(0, 'text'));
+    const key = await write((store) => store.add(0));
+    note(key);
+    await write((store) => store.delete(key));
+    await result(Object.assign(indexedDB.open('keys', (db.close(), db.version + 1)), { onupgradeneeded() {} }));`;
+  expect(await notesOf(body, { faults: [crash({ node: 'a', at: '1s', for: '1s' })] })).toEqual([1, 2]);
+});
+
+test('a storage returns null for a missing item or index', async () => {
+  const body = `note([localStorage.getItem('absent') === null, localStorage.key(0) === null]);`;
+  expect(await notesOf(body)).toEqual([[true, true]]);
+});
+
+test('the warning about an uncaught error has the line that has created it', async () => {
+  const { actorWarnings } = await visit("setTimeout(() => { throw new Error('unexpected'); });");
+  expect(actorWarnings).toMatchObject([{ source: expect.stringMatching(/^page\.ts:\d+$/) }]);
 });
 
 test('a storage keeps symbols as properties, and not as items', async () => {

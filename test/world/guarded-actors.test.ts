@@ -1,9 +1,10 @@
 /** The validation of an actor, and the search for shared payloads and for operations that nothing has waited for. */
 import { expect, test } from '@jest/globals';
 import { ConfigError } from '../../sim/index.ts';
+import { defineModel } from '../../sim/world/actor.ts';
 import { checkActor } from '../../sim/world/guards/check-actor.ts';
 import { ForgottenWaits } from '../../sim/world/guards/forgotten-waits.ts';
-import { newWorld } from '../support/bare-world.ts';
+import { drive, newWorld } from '../support/bare-world.ts';
 
 const step = () => {};
 function* flow() {}
@@ -108,4 +109,64 @@ test('the source of a flow’s shared reply is its last use of the state, from t
     return guard.warnings()[0].source;
   };
   expect([sourceAfterReply(), sourceAfterReply()]).toEqual([undefined, expect.stringMatching(/^guarded-actors/)]);
+});
+
+test('a message is not blamed for the objects of another', () => {
+  const guard = newGuard();
+  const node = { state: { list: [] } };
+  for (const [message, payload] of Object.entries({ clean: {}, shared: node.state.list }))
+    guard.payload(node, message, payload);
+  guard.payload(node, 'clean', {});
+  expect(guard.warnings().map(({ subject }) => subject)).toEqual(['r: payload of shared']);
+});
+
+test.each([
+  ['plain data', [], /sent a copy/],
+  ['an instance', new (class Job {})(), /verdicts may be wrong/],
+])('the warning about shared %s says whether the verdicts hold', (_, own, effect) => {
+  const guard = newGuard();
+  guard.payload({ state: { own } }, 'put', { own });
+  expect(guard.warnings()).toMatchObject([{ message: expect.stringMatching(effect) }]);
+});
+
+test.each([
+  ['was never started', true, /has no effect/],
+  ['was yielded without a star', false, /failure are lost/],
+])('the warning about an operation that %s says what is lost', (_, isNew, effect) => {
+  const guard = newGuard();
+  const op = { isNew };
+  guard.expectWait(op, 'ctx.call');
+  if (!isNew) guard.waits.yieldedWithoutStar(op);
+  expect(guard.warnings()).toMatchObject([{ message: expect.stringMatching(effect) }]);
+});
+
+test('an actor that extends a model is warned only about its own lines', () => {
+  const model = defineModel(actorOf());
+  const subjectsOf = (actor) => {
+    const guard = newWorld().guards.of(actor);
+    const node = { state: { list: [] } };
+    guard?.payload(node, 'own', node.state.list);
+    guard?.reply(node, 'unlocated', node.state.list);
+    return guard?.warnings().map(({ subject }) => subject);
+  };
+  expect([actorOf(), { ...model }, model, { ...model, process: {} }].map(subjectsOf)).toEqual([
+    ['r: payload of own', 'r: reply to unlocated'],
+    ['r: payload of own'],
+    undefined,
+    undefined,
+  ]);
+});
+
+test.each([
+  ['a custom actor gets a copy', (actor) => actor, false],
+  ['a model gets the object', defineModel, true],
+])('of the payload of a model, %s', (_, define, isSame) => {
+  const world = newWorld();
+  const payload = { list: [1] };
+  const received = [];
+  world.node('bystander', { actor: actorOf() });
+  const to = world.node('to', { actor: define(actorOf({ on: { put: (_state, data) => void received.push(data) } })) });
+  world.node('from', { actor: defineModel(actorOf({ start: (_state, ctx) => ctx.send(to, 'put', payload) })) });
+  drive(world, 10_000);
+  expect([received, received[0].list === payload.list]).toEqual([[payload], isSame]);
 });

@@ -1,5 +1,6 @@
 /** The copies of payloads and of shared state, and the samples that find shared memory. */
 import { expect, test } from '@jest/globals';
+import { CallError } from '../../sim/index.ts';
 import { blankLike, contentsOf, hasContents, setContents } from '../../sim/world/guards/object-contents.ts';
 import { PayloadCopier } from '../../sim/world/guards/payload-copier.ts';
 import { MessageSample } from '../../sim/world/guards/shared-memory.ts';
@@ -62,6 +63,22 @@ test('an instance is passed as it is, or stored as structuredClone would', () =>
   expect(copier().copy(new Bytes())).toStrictEqual(new Uint8Array([1, 2]));
 });
 
+test('an object with a snapshot is stored as that, and sent as it is, at any depth', () => {
+  const opaque = { hidden: 1, snapshot: () => ({ shown: 2 }) };
+  for (const depth of [0, 60]) {
+    const [stored, sent] = [flatten, undefined].map((how) => dig(copier().copy(bury(opaque, depth), how), depth));
+    expect([stored, sent]).toEqual([{ shown: 2 }, opaque]);
+  }
+});
+
+test('a rejection is copied for its detail, and the fields of a copied array can be changed', () => {
+  const [plain, detailed] = [undefined, { n: 1 }].map((detail) => new CallError('rejected', 'no', 'no', true, detail));
+  const copy = copier().copy(detailed);
+  expect([copier().copy(plain) === plain, copy, copy.detail === detailed.detail]).toEqual([true, detailed, false]);
+  const list = Object.assign([1], { field: 2 });
+  expect(Object.getOwnPropertyDescriptors(copier().copy(list))).toEqual(Object.getOwnPropertyDescriptors(list));
+});
+
 test('the first messages are inspected, then ever fewer, and a few that are larger than all before', () => {
   const dueAmong = (sizes) => {
     const sample = new MessageSample();
@@ -87,7 +104,7 @@ test.each([
   expect([sample.inspect({ sent }, stateOf(sent), copier()), sample.shared]).toEqual([Boolean(expected), expected]);
 });
 
-test('a payload that the sender stores later is found, and an instance is told apart', () => {
+test('a payload that the sender stores later is found, and an instance is recognised', () => {
   const job = new Job();
   const sample = new MessageSample();
   const found = [sample.inspect({ job }, {}, copier()), sample.inspect({}, { job }, copier())];
@@ -130,4 +147,18 @@ test.each([
   for (const id of ['a', 'b']) world.node(id, { actor });
   drive(world, 1);
   expect(world.guards.warnings().map(({ subject }) => subject)).toEqual([`holder: ${path}`]);
+});
+
+test.each([
+  ['a small object', 1, /gave each a copy/, false],
+  ['an object that is too large to watch', 500, /verdicts may be wrong/, true],
+])('the warning about %s that two nodes change says whether they still share it', (_, length, effect, isShared) => {
+  const list = Array(length).fill(0);
+  const world = newWorld();
+  const timers = { change: (state) => void state.list.push(1) };
+  const actor = { role: 'holder', init: () => ({ list }), start: (_state, ctx) => ctx.setTimer('change', 1), timers };
+  for (const id of ['a', 'b']) world.node(id, { actor });
+  drive(world, 10);
+  expect(world.guards.warnings()).toMatchObject([{ message: expect.stringMatching(effect) }]);
+  expect(world.named('a').state.list === world.named('b').state.list).toBe(isShared);
 });

@@ -1,7 +1,7 @@
 import crypto, { randomBytes, randomUUID } from 'node:crypto';
 import os from 'node:os';
-import { expect, test } from '@jest/globals';
-import { clockStep, crash, finalState, run } from '../../sim/index.ts';
+import { describe, expect, test } from '@jest/globals';
+import { always, clockStep, crash, finalState, run } from '../../sim/index.ts';
 import { ticking } from './ticking.ts';
 
 const START = Date.UTC(2030, 0);
@@ -175,4 +175,46 @@ test('a run is the same without Node’s globals, as in a browser', () => {
     Object.assign(globalThis, { process, setImmediate });
   }
   expect(values).toEqual(expected);
+});
+
+describe('a loop that waits for the clock', () => {
+  const readsOf = (count) => Array.from({ length: count }, () => performance.now());
+  const warningsOf = (tick) => run(ticking(tick)).actorWarnings?.map(({ subject }) => subject) ?? [];
+
+  test('starts at the 10,001st read of an event, and reads of earlier events do not count', () => {
+    const leads = [];
+    const tick = ({ ticks }) => ticks <= 3 && leads.push(readsOf(9_999 + ticks).at(-1) - 10 * ticks);
+    expect(warningsOf(tick)).toEqual([]);
+    expect(leads.map((lead) => Math.round(lead * 1_000))).toEqual([0, 10, 20]);
+  });
+
+  test.each([
+    [99, []],
+    [100, ['busy wait']],
+  ])('is reported from a millisecond on: %i further reads', (further, expected) => {
+    expect(warningsOf(({ ticks }) => ticks === 50 && readsOf(10_000 + further))).toEqual(expected);
+  });
+
+  test('in a check does not move the clock of its next evaluation', () => {
+    const seen = [];
+    const check = (view) => {
+      if (seen.length < 4) seen.push([view.now, Date.now() - START - Math.floor(view.now / 1_000), readsOf(15_000)]);
+      return true;
+    };
+    run(ticking(() => {}, { checks: [always('waits', (view) => view.state('a') && check(view))] }));
+    const later = seen.filter(([at], i) => i > 0 && at > seen[i - 1][0]);
+    expect([later.length > 0, later.filter(([, lead]) => lead !== 0)]).toEqual([true, []]);
+  });
+});
+
+test('a printed line is a note of its node in the trace', () => {
+  const scenario = ticking(({ ticks }) => ticks === 1 && console.error('only once'));
+  const { trace } = run(scenario, { record: true });
+  expect(JSON.stringify(trace)).toContain('stderr: only once');
+});
+
+test('a run leaves the limit of stack traces as it was', () => {
+  const { stackTraceLimit } = Error;
+  run(ticking(() => void process.cpuUsage()));
+  expect(Error.stackTraceLimit).toBe(stackTraceLimit);
 });

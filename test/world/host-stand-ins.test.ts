@@ -166,6 +166,22 @@ test('the console prints objects as JSON, and errors as text', () => {
   ]);
 });
 
+test.each([
+  [Math, 'random', 'host-random', /the seed/],
+  [Date, 'now', 'host-time', /clock/],
+])('the warning about a stub says what it does not follow: %#', (owner, key, code, source) => {
+  replace(owner, key, () => 0.5);
+  expect(play(() => owner[key]()).actorWarnings).toMatchObject([{ code, message: expect.stringMatching(source) }]);
+});
+
+test('the error of an exit has its code only if that is a number', () => {
+  for (const [code, call] of [
+    [3, 'process.exit(3)'],
+    [undefined, 'process.exit()'],
+  ])
+    expect(() => play(() => process.exit(code))).toThrow(call);
+});
+
 test('a stub of clearTimeout gets the call, and the node’s timer is cleared too', () => {
   const stub = replace(globalThis, 'clearTimeout', jest.fn());
   const fired = jest.fn();

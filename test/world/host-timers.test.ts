@@ -216,3 +216,22 @@ test('the number of a timer that has fired clears it again after a refresh', () 
   };
   expect(firings(set)).toEqual([10]);
 });
+
+test('a timer in a helper is named after the helper and its caller, and one in a method after its own line', () => {
+  const sleep = (delay) => new Promise((resolve) => setTimeout(resolve, delay));
+  class Clock {
+    wait(delay) {
+      return new Promise((resolve) => setTimeout(resolve, delay));
+    }
+  }
+  const nameOf = (start) => {
+    const { trace } = run(starting(start), { record: true });
+    return /(\w+) at host-timers\.test\.ts/.exec(JSON.stringify(trace))[1];
+  };
+  const direct = () => void setTimeout(() => {}, 1);
+  expect([() => void sleep(1), () => void new Clock().wait(1), direct].map(nameOf)).toEqual([
+    'sleep',
+    'setTimeout',
+    'setTimeout',
+  ]);
+});

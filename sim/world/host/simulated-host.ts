@@ -4,7 +4,7 @@
  */
 import { hasChange } from '../../base/behaviour.ts';
 import { valueAt } from '../../base/collections.ts';
-import { sourceLine } from '../../base/source-line.ts';
+import { sourceLines } from '../../base/source-line.ts';
 import { ms, type Micros } from '../../base/time.ts';
 import { RandomStream } from '../../random/stream.ts';
 import { actorWarning, type ActorWarning } from '../guards/actor-warning.ts';
@@ -177,10 +177,11 @@ export class SimulatedHost {
     return site;
   }
 
-  /** Warns once about each subject, with the line of its first use. */
+  /** Warns once about each subject, with the line of its first use. `site` may also return an error of the user's code. */
   warn(code: ActorWarning['code'], subject: string, text: string, site?: () => Error | undefined): void {
     if (this.found.has(subject) || this.world.guards.isObserving) return;
-    this.found.set(subject, actorWarning(code, subject, sourceLine(site ? site() : this.site()), text));
+    const own = this.site();
+    this.found.set(subject, actorWarning(code, subject, sourceLines(site ? site() : own, own)[0], text));
   }
 
   warnOfStub(code: 'host-random' | 'host-time', name: string): void {
