@@ -1,6 +1,7 @@
 /** A search of async nodes tries other timings without faults, and blames only a fault that the failure needs. */
 import { describe, expect, test } from '@jest/globals';
 import { always, defineScenario, explore, inOwnTurn, profileNamed, replay, searchSchedules } from '../../sim/index.ts';
+import { investigate, SearchSpace } from '../../sim/index.ts';
 import { violationName } from '../../sim/search/known/known-finding.ts';
 import { now, scenarioOf, sleep } from './play.ts';
 
@@ -88,6 +89,20 @@ describe('a fault that the failure needs', () => {
     expect(findings[0].message).toContain(bugs.afterCrash);
     expect(findings[0].necessity.map(({ without }) => without)).toEqual(['passes']);
   });
+
+  test('is announced after its first run, before the runs without faults', () =>
+    inOwnTurn(() => {
+      const space = new SearchSpace(racy({ rate: 0, afterCrash: 'lost' }), {
+        seed: '1',
+        profile: profileNamed('crashes'),
+      });
+      const outcome = Array.from({ length: 12 }, (_, i) => space.outcome(i)).find(
+        ({ violated }) => violated.length > 0,
+      );
+      const seen = [];
+      const { runs } = investigate(space, outcome, 'no problem', { progress: (best) => seen.push(best) });
+      expect([seen[0].schedule, seen[0].minimising.runs, runs > 10]).toEqual([outcome.schedule, 1, true]);
+    }));
 
   test.each([1, 3, 12, 30])('is found within a budget of %i runs', async (minimiseRuns) => {
     const options = { seed: '1', strategy: 'random', bail: true, minimiseRuns };

@@ -44,7 +44,27 @@ export default defineScenario({
 });
 `;
 
+/** A client makes ten different calls, and does not survive a failure of the sixth. */
+const CALLS = `
+import { asyncNodes, defineScenario, holds } from 'orrery';
+export default defineScenario({
+  name: 'calls',
+  question: 'Does the client handle each failure?',
+  duration: '20s',
+  recovery: false,
+  expect: holds(),
+  build({ world }) {
+    asyncNodes(world, 'server', ['server'], (node) => node.listen(() => 'done'));
+    asyncNodes(world, 'client', ['client'], async (node) => {
+      for (const name of 'abcdefghij') await node.call('server', name).catch((error) => { if (name === 'f') throw error; });
+    });
+  },
+  checks: () => [],
+});
+`;
+
 beforeAll(() => {
+  writeFileSync(join(folder, 'calls.ts'), CALLS);
   writeFileSync(join(folder, 'hangs.ts'), TICKS.replace('TROUBLE', 'sleep(Infinity)'));
   writeFileSync(join(folder, 'throws.ts'), TICKS.replace('TROUBLE', "throw new Error('boom')"));
 });
@@ -103,6 +123,15 @@ test('an exception that only a fault triggers is shrunk, and has a repro @slow',
   const rerun = await attempt(['run', join(folder, 'throws.ts'), '--faults', repro, '--out', folder]);
   expect(rerun.code).toBe(2);
   expect(rerun.out.join('\n')).toMatch(/throws Error: boom\s+at throws\.ts:\d+/);
+});
+
+test('--bail ends at the failure, and does not take its short batch for the end of a systematic search @slow', () => {
+  const { code, file } = search('calls', '--strategy', 'systematic', '--schedules', '500', '--bail', '--no-shrink');
+  expect([code, file.schedules, file.parts]).toEqual([
+    1,
+    file.findings[0].index + 1,
+    [{ number: 1, of: 1, planned: 500 }],
+  ]);
 });
 
 const idle = defineScenario({
