@@ -167,7 +167,11 @@ export class EventText {
 
   private gathering(event: number, { replies, isDivided }: Quorum): string {
     const { events } = this.analysis;
-    const senders = replies.map((row) => events.peer(row) + (events.isDuplicate(row) ? ' again (a duplicate)' : ''));
+    const senders = replies.map((row) => {
+      const peer = events.peer(row);
+      if (events.isDuplicate(row)) return `${peer} again (a duplicate)`;
+      return replies.some((other) => other < row && events.peer(other) === peer) ? `${peer} again` : peer;
+    });
     return `${events.node(event)} has ${this.message(event, isDivided ? 0 : VALUE_WIDTH)} from ${listed(senders)}`;
   }
 

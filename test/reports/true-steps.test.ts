@@ -7,6 +7,7 @@ import { statesAt } from '../../reports/page/engine/states-at.ts';
 import { StateHistory } from '../../reports/views/state-history.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { always, crash, defineActor, defineScenario, holds, inOwnTurn, replay, run } from '../../sim/index.ts';
+import { asyncNodes, constant, duplicate, linearizable, linkDelay, register } from '../../sim/index.ts';
 import { readParams } from '../../sim/run/params.ts';
 import batch from '../fixtures/protocols/batch.ts';
 import stream from '../fixtures/protocols/stream.ts';
@@ -224,6 +225,47 @@ test('a write that a crash has lost does not stand for the same write on other n
   const steps = explained(scenario).steps.map(({ text, changes = [] }) => [text, ...changes].join());
   const lost = steps.filter((text) => /not synced/.test(text)).join();
   expect(new Set(lost.match(/\bp\d/g))).toEqual(new Set(['p2']));
+});
+
+test.each([
+  ['request', { from: ['c'], to: ['r1'] }, 'r1, r1 again'],
+  ['reply', { from: ['r1'], to: ['c'] }, 'r1, r1 again (a duplicate)'],
+])('a quorum that counts a peer twice, after a duplicated %s, is a step of a later round', async (_, link, peers) => {
+  const replicas = ['r1', 'r2', 'r3'];
+  const client = async ({ send, listen, operation }) => {
+    let onReply;
+    listen((message, { round }) => onReply(round));
+    const quorum = (round) =>
+      new Promise((resolve) => {
+        let count = 0;
+        onReply = (own) => own === round && ++count === 2 && resolve();
+        for (const to of replicas) send(to, round, { round });
+      });
+    await operation({ f: 'write', key: 'x', input: 'new' }, () => {});
+    await operation({ f: 'read', key: 'x' }, () => quorum('query').then(() => quorum('store').then(() => 'old')));
+  };
+  const scenario = defineScenario({
+    name: 'twice',
+    question: 'Is a read fresh?',
+    duration: '1s',
+    build({ world }) {
+      asyncNodes(world, 'replica', replicas, ({ listen, send }) =>
+        listen((_message, body, from) => send(from, 'ack', body)),
+      );
+      asyncNodes(world, 'client', ['c'], (node) =>
+        new Promise((resolve) => setTimeout(resolve, 100, node)).then(client),
+      );
+    },
+    faults: () => [
+      duplicate({ ...link, probability: 1, at: 0, for: '120ms' }),
+      linkDelay({ from: ['c'], to: ['r2', 'r3'], extra: constant('50ms'), at: 0 }),
+      linkDelay({ from: ['r1'], to: ['c'], extra: constant('15ms'), at: 0 }),
+    ],
+    checks: () => [linearizable(register())],
+    expect: holds(),
+  });
+  const { steps } = await inOwnTurn(() => explained(scenario));
+  expect(steps.map(({ text }) => / has `ack` .*query.* from ([^:]*)/.exec(text)?.[1] ?? []).flat()).toEqual([peers]);
 });
 
 test.each([...ASYNC_SYSTEMS])(
