@@ -19,7 +19,8 @@ export interface AssertHoldsOptions {
    */
   readonly params?: Readonly<Record<string, string | number | boolean>>;
   /**
-   * Saved repros, or folders of them. They and their neighbours run before the usual search, with their own number of schedules.
+   * Saved repros, or folders of them. They and their neighbours run before the usual search: 200 schedules for each, or 30 with
+   * programs. `schedules` and `time` limit only the usual search.
    * @defaultValue None.
    */
   readonly from?: string | URL | readonly (string | URL)[];

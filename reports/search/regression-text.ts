@@ -51,10 +51,11 @@ const inYaml = (text: string): string =>
     ? text
     : JSON.stringify(text);
 
-function constructorCall({ kind, id, node, nodes, from, to, groups, at, after, ...rest }: Fields): string {
-  const name = String(kind).replaceAll(/-(.)/g, (_dash, letter: string) => letter.toUpperCase());
-  return `${name}(${literal({ id, node, nodes, from, to, groups, at, after, ...rest }, inCode)})`;
-}
+const constructorName = (kind: unknown): string =>
+  String(kind).replaceAll(/-(.)/g, (_dash, letter: string) => letter.toUpperCase());
+
+const constructorCall = ({ kind, id, node, nodes, from, to, groups, at, after, ...rest }: Fields): string =>
+  `${constructorName(kind)}(${literal({ id, node, nodes, from, to, groups, at, after, ...rest }, inCode)})`;
 
 const soleName = (end: unknown): unknown => (Array.isArray(end) ? (end.length === 1 ? end[0] : undefined) : end);
 
@@ -100,11 +101,17 @@ export function regressionText(
   const flags = Object.entries(params).map(
     ([name, value]) => ` ${isForTest ? 'the parameter' : '--param'} ${name}=${String(value)}`,
   );
-  const advice = `${why}to pin one failing run, paste into a copy of the scenario${flags.length === 0 ? '' : `, and run it with${flags.join(isForTest ? ' and' : '')}`}`;
+  const paste = `${why}to pin one failing run, paste into a copy of the scenario`;
+  const running = flags.length === 0 ? '' : `, and run it with${flags.join(isForTest ? ' and' : '')}`;
   if (!isDesign && !isCompose) {
     const calls = faults.map((fault) => `  ${constructorCall(fault)},`);
     const list = calls.length === 0 ? ['faults: () => [],'] : ['faults: () => [', ...calls, '],'];
-    return { advice, lines: [...(seed === undefined ? [] : [`seed: ${inCode(seed)},`]), ...list] };
+    const names = [...new Set(faults.map(({ kind }) => constructorName(kind)))];
+    const imports = names.length === 0 ? '' : ` that imports { ${names.join(', ')} } from 'orrery'`;
+    return {
+      advice: paste + imports + running,
+      lines: [...(seed === undefined ? [] : [`seed: ${inCode(seed)},`]), ...list],
+    };
   }
   const entries = faults.map(designFields);
   if (isCompose || entries.includes(undefined)) {
@@ -117,7 +124,7 @@ export function regressionText(
   }
   const items = entries.map((entry) => `  - ${literal(entry, inYaml)}`);
   return {
-    advice,
+    advice: paste + running,
     lines: [
       ...(seed === undefined ? [] : [`seed: ${inYaml(seed)}`]),
       items.length === 0 ? 'faults: []' : 'faults:',

@@ -35,10 +35,12 @@ type TimingNeed = NonNullable<Finding['timing']>[number];
 
 const isStoppedClock = ({ kind, failsAt }: TimingNeed): boolean => kind === 'drift' && failsAt >= STOPPED_PPM;
 
-export const timingNeedText = (need: TimingNeed): string =>
-  isStoppedClock(need)
-    ? 'this example needs a clock that stops'
-    : `this example fails with ${needText(need.kind, need.failsAt)}, and not with ${amountText(need.kind, need.passesAt)}`;
+export function timingNeedText(need: TimingNeed): string {
+  const { kind, failsAt, passesAt } = need;
+  if (isStoppedClock(need)) return 'this example needs a clock that stops';
+  const text = `this example fails with ${needText(kind, failsAt)}, and not with ${amountText(kind, passesAt)}`;
+  return kind === 'delay' ? `${text}; a message's own delay can be shorter` : text;
+}
 
 export const timingTexts = ({ timing = [] }: Finding, { isDesign = false }): string[] =>
   timing.map((need) =>

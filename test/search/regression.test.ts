@@ -72,6 +72,7 @@ test.each([
     expect(pasted.faults().map(({ node }) => node)).toEqual(['b', 'a']);
     expect(statusWith(pasted.faults())).toBe('violated');
     expect(advice).toContain(cause);
+    expect(advice).toContain("{ crash } from 'orrery'");
     expect(advice).not.toContain(other);
   },
 );
