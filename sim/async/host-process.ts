@@ -6,6 +6,7 @@ import type { AsyncResource } from 'node:async_hooks';
 import { ConfigError } from '../base/errors.ts';
 import { requireNode } from '../base/runtime.ts';
 import { realProcess as mainProcess, type Process as MainProcess } from '../run/hangs/interrupt.ts';
+import { override } from './overlay.ts';
 
 interface Process extends MainProcess {
   /** Set by `process.exit`, after which Node runs no tick. */
@@ -56,14 +57,13 @@ export const cancelExit = (): void => void (realProcess()._exiting = false);
 /** Returns the native functions behind one of Node's modules. It is empty if Node denies the access. */
 export function nativeFunctions(name: string): Readonly<Record<string, unknown>> {
   const real = realProcess();
-  const { noDeprecation } = real;
-  Reflect.set(real, 'noDeprecation', true);
+  const restore = override(real, { noDeprecation: { value: true } });
   try {
     return real.binding(name);
   } catch {
     return {};
   } finally {
-    Reflect.set(real, 'noDeprecation', noDeprecation);
+    restore();
   }
 }
 
