@@ -2,6 +2,7 @@
 import { Resolver } from 'node:dns';
 import { expect, test } from '@jest/globals';
 import { always, crash, inOwnTurn, reject, run } from '../../sim/index.ts';
+import { defineModel } from '../../sim/world/actor.ts';
 import { notesOf, now, play, scenarioOf, sleep } from './play.ts';
 
 const ids = ['a', 'b'];
@@ -134,6 +135,23 @@ test('a node’s own handler gets the message health from an async node', async 
     note(await node.call('a', 'health'));
   };
   expect(await notesOf(main)).toEqual(['own health']);
+});
+
+test.each([
+  ['listens', (node) => node.listen({})],
+  ['only serves the web', (node) => node.serve({ fetch: () => new Response() })],
+])('a node that %s passes the health check of a model', async (_, main) => {
+  const replies = [];
+  const around = (world, [node]) => {
+    function* probe(ctx) {
+      yield* ctx.sleep('10ms');
+      replies.push(yield* ctx.call(node, 'health', {}));
+    }
+    const start = (_state, ctx) => ctx.spawn(probe(ctx));
+    world.node('model', { actor: defineModel({ role: 'model', init: () => ({}), start }) });
+  };
+  await play(main, { around });
+  expect(replies).toEqual([{ ok: true }]);
 });
 
 test('shrinking withholds neither essential operations nor background jobs', async () => {

@@ -200,7 +200,7 @@ test('a write to stdout takes text or bytes, reports no back-pressure, and calls
   const notes = [];
   const main = () => {
     notes.push(process.stdout.write('text\n'));
-    process.stdout.write(Buffer.from('bytes\n'), () => notes.push('written'));
+    process.stdout.write(Buffer.from('bytes\n'), 'utf8', () => notes.push('written'));
   };
   const { output, status } = await play(main);
   expect([status, notes, output.lines.map(({ text }) => text)]).toEqual(['held', [true, 'written'], ['text', 'bytes']]);

@@ -39,6 +39,14 @@ test('a read waits for the last change of its key, and for none that is durable 
   expect(await notesOf(main, { options })).toEqual([false, false, true, false]);
 });
 
+test('a range waits for a change within it, beside one outside it', async () => {
+  const main = async ({ storage }, note) => {
+    for (const key of 'az') void storage.put(key, 1);
+    note(await timed(() => storage.list({ end: 'm' })));
+  };
+  expect(await notesOf(main, { options })).toEqual([true]);
+});
+
 test('the first read after a kill makes the unsynced writes durable, and later reads are fast', async () => {
   const main = async ({ storage }, note) => {
     if (now() === 0) return void storage.put('x', 1);
@@ -112,7 +120,7 @@ test('a failed fsync does not fail a later write that was already waiting for it
 
 test('a prefix selects its keys among earlier and later ones, in both directions', async () => {
   const main = async ({ storage }, note) => {
-    await storage.batch([...'abcde', 'f1', 'f2', 'g'].map((key) => ({ type: 'put', key, value: 1 })));
+    await storage.batch(['g', 'f2', ...'abcde', 'f1'].map((key) => ({ type: 'put', key, value: 1 })));
     for (const reverse of [false, true]) note(await keysOf(storage, { prefix: 'f', reverse }));
   };
   expect(await notesOf(main)).toEqual(['f1f2', 'f2f1']);

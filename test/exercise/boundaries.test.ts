@@ -137,6 +137,7 @@ describe('a cache', () => {
   test.each([
     ['the last write', 2, [set(0), set(5), get(9)], {}, NONE],
     ['an overwritten value', 1, [set(0), set(5), get(9)], {}, /^stale read: .* gets 1, although #2 set\(a, 2\)/],
+    ['a value that two writes have replaced', 1, [set(0), set(5), set(7), get(9)], {}, /although #3 set\(a, 3\)/],
     ['the initial value after a write', 'initial', [load, set(5), get(9)], {}, /^stale read/],
     ['the initial value after a write of another key', 'initial', [load, set(5, 'b'), get(9)], {}, NONE],
     ['the old value during a write', 'initial', [set(1), load, get(9)], slow({ reply: 20 }), NONE],
@@ -332,4 +333,26 @@ test.each([
   [() => void setTimeout(() => new URL('x'), 1), /^uncaught exception: a callback throws TypeError/],
 ])('an unhandled error is reported with its origin: %#', async (use, expected) => {
   expect(await violationsOf(() => ({ use }), [0])).toMatch(expected);
+});
+
+test.each([
+  ['never ran', withTask({ onceFor: 'use' }, (task, { id }) => id === 1 && task(id)), [1]],
+  ['ran twice', withTask({ onceFor: 'use' }, (task, { id }) => [task(id), id === 2 && task(id)]), [1]],
+  [
+    'out of order',
+    withTask({ onceFor: 'use', inOrder: true }, (task, { id }) => sleep(3 - id).then(() => task(id))),
+    [0, 1],
+  ],
+  ['never settles', () => ({ use: ({ id }) => id === 2 && new Promise(ignore) }), [1]],
+  [
+    'unknown value',
+    (t) => (t.store('db', { reads: 'use', ttl: '1s' }), { use: ({ id }) => (id === 2 ? 'x' : null) }),
+    [1],
+  ],
+])('the witness of “%s” has the operations of its calls', async (kind, setUp, operations) => {
+  const { verdicts } = await play(
+    exerciseOf((t) => ({ idle() {}, ...setUp(t) })),
+    callsAt([0, 0]),
+  );
+  expect(verdicts.find(({ status }) => status === 'violated').witness).toMatchObject({ facts: { kind }, operations });
 });

@@ -246,3 +246,8 @@ test.each([[{ rateLimit: { limit: 20, window: '1s' } }], [{ avoided: { failures:
     expect(Math.max(...results.map(({ exercise }) => callsOf(exercise.choices).length))).toBe(80);
   },
 );
+
+test('an error in the work of the calm phase ends the run', async () => {
+  const scenario = exerciseOf((t) => (t.calm(refuse), { use() {} }));
+  await expect(play(scenario)).rejects.toThrow(/busy/);
+});

@@ -121,6 +121,14 @@ test('merged shards add up, and keep their record only if both have one', () => 
   expect(() => mergeSearchFiles(shard(1, 2), shard(1, 2))).toThrow(/only once/);
 });
 
+test('merged records keep the failures and the investigations of both', () => {
+  const [a, b] = [1, 2].map((index) => ({ ...RECORD, failures: [{ indices: `${index}` }], examined: [{ index }] }));
+  expect(joinedRecords(a, b)).toMatchObject({
+    failures: [{ indices: '1' }, { indices: '2' }],
+    examined: [{ index: 1 }, { index: 2 }],
+  });
+});
+
 test('merged records keep the code that knows its baseline', () => {
   const full = { baseline: {} };
   const partial = { engine: 'e' };

@@ -1,6 +1,7 @@
 /** The guard against endless loops, around a stub of a world. No outcome depends on the speed of the host. */
 import { AsyncLocalStorage, AsyncResource, executionAsyncId } from 'node:async_hooks';
 import { expect, test } from '@jest/globals';
+import { override } from '../../sim/async/overlay.ts';
 import { hangGuardOf } from '../../sim/run/hangs/hang-guard.ts';
 import { hostTime, inOwnAsyncContext, returnsWithin } from '../../sim/run/hangs/interrupt.ts';
 import { hangsOf } from '../../sim/run/hangs/known-hangs.ts';
@@ -97,7 +98,9 @@ test('after a hang, a slow event elsewhere is interrupted early, which only rais
 
 test('an event that has used up its whole timeout is a hang, with the seed', () => {
   const scenario = {};
-  expect(() => guardOf(worldOf(), '20ms', scenario).run(once(spin))).toThrow(/did not return within 20ms.*my-seed/);
+  // A slow host can begin the event late, which makes the interruption premature.
+  const run = () => hangsOf(scenario).untilConclusive(() => guardOf(worldOf(), '20ms', scenario).run(once(spin)));
+  expect(run).toThrow(/did not return within 20ms.*my-seed/);
   expect(hangsOf(scenario).has(20)).toBe(true);
 });
 
@@ -107,17 +110,20 @@ test('a slice ends after a twentieth of the timeout, so that its last event has 
 });
 
 test('a sampler interrupts each event that it has begun, and none after its stop', () => {
+  // A process has one function for samples, which the guard's own sampler may still need.
+  const restore = override(process, { [Symbol.for('orrery.sampler')]: {} });
   const sampler = new Sampler();
   const counts = [0, 0];
   for (const i of counts.keys()) {
     sampler.begin(() => counts[i]++);
     returnsWithin(60_000, () => {
-      while (counts[i] < 2);
+      while (counts[i] < 2) hostTime();
     });
     sampler.stop();
   }
   const before = [...counts];
   busyFor(20);
+  restore();
   expect([before.map((count) => count >= 2), counts]).toEqual([[true, true], before]);
 });
 

@@ -396,3 +396,26 @@ describe('the steps of a call', () => {
     ]);
   });
 });
+
+test.each([
+  ['a much rarer step of its node', 'a', 1, { fires: 'compact', delay: 251 }],
+  ['its last step, if the rare one is on another node', 'b', 1, { fires: 'tick' }],
+  ['its last step, if the other is frequent too', 'a', 11, { fires: 'tick' }],
+])('the form cause states a fault by %s', (_, compacting, times, after) => {
+  const start = (_state, ctx) => {
+    ctx.setTimer('tick', 500);
+    if (ctx.self.id === compacting) ctx.setTimer('compact', 10_250 - 1_000 * (times - 1));
+  };
+  const timers = {
+    tick: (_state, ctx) => ctx.setTimer('tick', 500),
+    compact: (_state, ctx) => ctx.setTimer('compact', 1_000),
+  };
+  const actor = defineActor({ role: 'server', init: () => ({}), start, timers });
+  const scenario = {
+    ...scenarioWith(),
+    build: ({ world }) => ['a', 'b'].forEach((id) => world.node(id, { actor })),
+    checks: () => [],
+  };
+  const trial = trialOf(crash({ id: 'F', node: 'a', at: 10_501 }));
+  expect(new Anchors(scenario, trial).stated(trial.faults, 'cause', 0)[0].after).toMatchObject(after);
+});

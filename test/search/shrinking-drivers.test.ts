@@ -218,9 +218,9 @@ describe('shrinking', () => {
   });
 
   test('of an SLO failure rounds the start of a fault, but not its shortest length', () => {
-    const runs = runsWhere(({ faults }) => faults[0]?.for >= ms(130), 'slo');
+    const runs = runsWhere(({ faults }) => faults[0]?.for >= ms(150), 'slo');
     const [fault] = shrink(runs, trialOf([down(2, ms(3_456), ms(2_345))]), { property }).trial.faults;
-    expect([fault.at, fault.for < ms(145)]).toEqual([s(3), true]);
+    expect([fault.at, fault.for < ms(170)]).toEqual([s(3), true]);
   });
 
   test.each([

@@ -129,6 +129,7 @@ test.each([
   [on('wipe'), [on('crash')]],
   [on('kill'), [on('terminate')]],
   [on('pause'), []],
+  [{ kind: 'flapping', groups: [['a'], ['b']], up: '1s', down: '1s' }, [{ kind: 'partition', groups: [['a'], ['b']] }]],
   [on('brown-out', { probability: 1 }), []],
   [on('brown-out', { probability: 1, afterEffect: true }), [on('brown-out')]],
   [on('isolate'), oneWays(['a'], ['b', 'c'])],

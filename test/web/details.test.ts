@@ -65,6 +65,20 @@ test('a server sends numbers as text, and lists and nothing as bytes', async () 
   expect(await between(() => ({ websocket }), client)).toEqual(['7', [1, 2], [], [1, 0]]);
 });
 
+test('a WebSocket sends the bytes that its data had at the call', async () => {
+  const websocket = (note) => (socket) => socket.on('message', (data) => note([...data]));
+  const client = async () => {
+    const socket = await opened();
+    const data = new Uint8Array([1, 2]);
+    for (const form of [data, data.buffer]) socket.send(form);
+    data.fill(0);
+  };
+  expect(await between((note) => ({ websocket: websocket(note) }), client)).toEqual([
+    [1, 2],
+    [1, 2],
+  ]);
+});
+
 test('the options of a WebSocket become headers, and a state shows each end with its peer', async () => {
   const websocket =
     (note) =>

@@ -71,6 +71,13 @@ test('an object with a snapshot is stored as that, and sent as it is, at any dep
   }
 });
 
+test('the copy of a small Buffer is a Buffer with its own bytes', () => {
+  const bytes = Buffer.from('ab');
+  const copy = copier().copy(bytes);
+  bytes.fill(0);
+  expect([Buffer.isBuffer(copy), String(copy)]).toEqual([true, 'ab']);
+});
+
 test('a rejection is copied for its detail, and the fields of a copied array can be changed', () => {
   const [plain, detailed] = [undefined, { n: 1 }].map((detail) => new CallError('rejected', 'no', 'no', true, detail));
   const copy = copier().copy(detailed);

@@ -235,3 +235,13 @@ test('a timer in a helper is named after the helper and its caller, and one in a
     'setTimeout',
   ]);
 });
+
+test('process.hrtime has whole seconds and the rest, and subtracts an earlier time', () => {
+  const seen = [];
+  const start = () => void setTimeout(() => seen.push(process.hrtime(), process.hrtime([0, 700_000_000])), 2_600);
+  run(starting(start, { duration: '3s' }));
+  expect(seen).toEqual([
+    [2, 600_000_000],
+    [1, 900_000_000],
+  ]);
+});
