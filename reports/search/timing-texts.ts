@@ -39,7 +39,7 @@ export function timingNeedText(need: TimingNeed): string {
   const { kind, failsAt, passesAt } = need;
   if (isStoppedClock(need)) return 'this example needs a clock that stops';
   const text = `this example fails with ${needText(kind, failsAt)}, and not with ${amountText(kind, passesAt)}`;
-  return kind === 'delay' ? `${text}; a message's own delay can be shorter` : text;
+  return kind === 'delay' ? `${text} (a message's own delay can be shorter)` : text;
 }
 
 export const timingTexts = ({ timing = [] }: Finding, { isDesign = false }): string[] =>
