@@ -165,13 +165,11 @@ export class EventText {
     );
   }
 
-  private gathering(event: number, { replies, isDivided }: Quorum): string {
+  private gathering(event: number, { replies, repeated, isDivided }: Quorum): string {
     const { events } = this.analysis;
-    const senders = replies.map((row) => {
-      const peer = events.peer(row);
-      if (events.isDuplicate(row)) return `${peer} again (a duplicate)`;
-      return replies.some((other) => other < row && events.peer(other) === peer) ? `${peer} again` : peer;
-    });
+    const remark = (row: number): string =>
+      events.isDuplicate(row) ? ' again (a duplicate)' : repeated.includes(row) ? ' again' : '';
+    const senders = replies.map((row) => events.peer(row) + remark(row));
     return `${events.node(event)} has ${this.message(event, isDivided ? 0 : VALUE_WIDTH)} from ${listed(senders)}`;
   }
 

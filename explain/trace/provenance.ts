@@ -37,12 +37,13 @@ export function provenanceOf(analysis: Analysis, ends: readonly number[]): Prove
     for (let value = 1; value <= values; value <<= 1)
       for (let row = values & value ? start : 0, hops = 0; row > 0 && hops < MAX_HOPS; hops++)
         row = hop(analysis, row, value, found);
-    // A wrong response can also be the lack of a value, or come from a quorum that has counted a peer twice.
     const causes = events.reader.causes(end).filter((row) => events.origin[row] === events.origin[end]);
-    for (const flaw of ['isDivided', 'repeatsPeer'] as const) {
-      const decision = causes.find((row) => quorumAt(events, row)?.[flaw]);
-      if (decision !== undefined) found.decisions.add(decision);
-    }
+    const quorums = causes.map((row) => quorumAt(events, row));
+    // A wrong response can also be the lack of a value.
+    const divided = causes.find((_, i) => quorums[i]?.isDivided);
+    // A node that acts on a repeated reply has probably counted that peer twice.
+    const miscounted = causes.find((row, i) => quorums[i]?.repeated.includes(row));
+    for (const decision of [divided, miscounted]) if (decision !== undefined) found.decisions.add(decision);
     for (const change of events.changesOf(event))
       if (analysis.relevance.isRead(event, change)) followRead(analysis, event, change, found);
   }

@@ -12,8 +12,8 @@ export interface Quorum {
   readonly silent: readonly string[];
   /** Whether the payloads differ in more than the names of their senders. */
   readonly isDivided: boolean;
-  /** Whether the last reply is from a node that had already replied. */
-  readonly repeatsPeer: boolean;
+  /** The replies from a node that had already replied. */
+  readonly repeated: readonly number[];
   /** The reply whose own values the node stored or sent. Undefined if it used several different ones. */
   readonly winner: number | undefined;
 }
@@ -98,8 +98,8 @@ export function quorumAt(events: Events, event: number): Quorum | undefined {
   const used = new Set(isDivided ? usedParts(events, event, own.flat()) : []);
   const winners = replies.filter((_, i) => own[i]?.some((part) => used.has(part)));
   const isAgreed = winners.every((row) => events.payload(row) === events.payload(winners[0] as number));
-  const repeatsPeer = replies.some((row) => row !== event && events.peer(row) === events.peer(event));
-  return { replies, silent: [...asked].toSorted(), isDivided, repeatsPeer, winner: isAgreed ? winners[0] : undefined };
+  const repeated = replies.filter((row) => replies.some((one) => one < row && events.peer(one) === events.peer(row)));
+  return { replies, silent: [...asked].toSorted(), isDivided, repeated, winner: isAgreed ? winners[0] : undefined };
 }
 
 /** Returns the last quorum that an operation gathered. `completion` is the operation's row. */
