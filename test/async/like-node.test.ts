@@ -113,6 +113,13 @@ const CASES = {
     port1.close();
     port1.postMessage(4);
   }),
+  'a late listener of a port gets all the messages that wait': noted(async (note) => {
+    const { port1, port2 } = new MessageChannel();
+    for (const n of [1, 2, 3]) port1.postMessage(n);
+    await sleep(2);
+    await new Promise((resolve) => port2.on('message', (n) => (note(n), n === 3 && resolve())));
+    port1.close();
+  }),
   'the listeners of the process': noted((note) => {
     note(process.once('orrery-test', note) === process);
     note(process.listenerCount('orrery-test'));

@@ -126,7 +126,7 @@ test('a prefix selects its keys among earlier and later ones, in both directions
   expect(await notesOf(main)).toEqual(['f1f2', 'f2f1']);
 });
 
-test('a read returns the value at its start, although a later write is durable before it ends', async () => {
+test('a read returns the value at its start, although a later write begins while it waits', async () => {
   const main = async ({ storage }, note) => {
     void storage.put('x', 'first');
     const read = storage.get('x');

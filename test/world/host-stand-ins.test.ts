@@ -1,4 +1,5 @@
 /** The functions that take the place of the host's: patches, wrappers of stubs, and modules without I/O. */
+import os from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { standIns } from '../../sim/base/stand-ins.ts';
@@ -301,6 +302,21 @@ test('beside a program, an actor gets simulated timers, and the machine does not
     world.guards.releaseHost();
   }
   expect(seen).toEqual(['actor fires at 5000']);
+});
+
+test('beside a program, an actor gets its own uptime, and cannot end the host', () => {
+  const world = newWorld();
+  const seen = [];
+  const start = () => void setTimeout(() => (seen.push(os.uptime()), process.exit(1)), 2_000);
+  world.node('a', { actor: { role: 'r', init: () => ({}), start } });
+  world.node('m', { actor: defineModel({ role: 'm', init: () => ({}), process: {} }) });
+  world.guards.simulateHost();
+  try {
+    expect(() => drive(world, 3_000_000)).toThrow('process.exit(1)');
+  } finally {
+    world.guards.releaseHost();
+  }
+  expect(seen).toEqual([2]);
 });
 
 test('a node’s dates are in UTC', () => {
