@@ -51,13 +51,18 @@ export class EventText {
     const { event } = choice;
     const { events } = this.analysis;
     const payload = events.kind(event) === 'send' ? '' : (events.payload(event) ?? '');
-    const hasWords = events.isOfDesign(event) || events.sentencesOf(event).length > 0;
+    const hasWords = this.hasWords(event);
     return {
       ...(hasWords ? this.inWords(choice) : this.withData(choice)),
       ...((hasWords ? !['', '{}', 'null'].includes(payload) : payload.length > VALUE_WIDTH) && {
         payload: truncate(payload, LONGEST_PAYLOAD),
       }),
     };
+  }
+
+  private hasWords(event: number): boolean {
+    const { events } = this.analysis;
+    return events.isOfDesign(event) || events.sentencesOf(event).length > 0;
   }
 
   private withData(choice: Choice): Pick<Draft, 'text' | 'changes'> {
@@ -81,7 +86,9 @@ export class EventText {
     const isBare = trigger === events.node(event);
     const fits = isBare || (lines.length === 0 && trigger.length + (effects[0]?.length ?? 0) <= LINE_WIDTH);
     const effect = this.phases(event)[0] ?? (fits ? below.shift() : undefined);
-    const text = effect === undefined ? trigger : `${trigger}${isBare && effect !== lines[0] ? '' : ':'} ${effect}`;
+    // After a colon, a new write would read as the one that the fsync has made durable.
+    const link = events.kind(event) === 'sync' ? `, and ${events.node(event)} then` : ':';
+    const text = effect === undefined ? trigger : `${trigger}${isBare && effect !== lines[0] ? '' : link} ${effect}`;
     return withLines(text, [...below, ...this.folded(choice)]);
   }
 
@@ -303,11 +310,15 @@ export class EventText {
       : '';
   }
 
+  private handlerOf(row: number): number {
+    const { events } = this.analysis;
+    return (events.handler[row] === row ? events.eventOf[events.cause(row)] : events.handler[row]) as number;
+  }
+
   /** Describes the work that a flow resumes after a wait. */
   private handling(row: number): string {
     const { events } = this.analysis;
-    const handler =
-      events.handler[row] === row ? (events.eventOf[events.cause(row)] as number) : (events.handler[row] as number);
+    const handler = this.handlerOf(row);
     if (events.node(handler) !== events.node(row)) return '';
     if (events.kind(handler) === 'timer') return `, on its timer \`${events.label(handler)}\``;
     if (events.kind(handler) !== 'deliver') return '';
@@ -425,10 +436,24 @@ export class EventText {
   }
 
   private variation(event: number, repeats: readonly number[]): string {
-    const valuesOf = (one: number): string =>
-      [this.analysis.events.payload(one), ...this.sentences(one), ...changeLines(this.analysis, one)].join();
-    const own = valuesOf(event);
-    return repeats.every((other) => valuesOf(other) === own) ? '' : ' (values vary)';
+    const own = this.valuesOf(event);
+    return repeats.every((other) => this.valuesOf(other) === own) ? '' : ' (values vary)';
+  }
+
+  /** Joins the values that the step of an event can show. A count without a remark claims all of them for each event. */
+  private valuesOf(event: number): string {
+    const { events } = this.analysis;
+    const values = [
+      events.payload(event),
+      ...this.sentences(event),
+      ...this.notes(event),
+      ...changeLines(this.analysis, event),
+    ];
+    if (this.hasWords(event)) return values.join();
+    const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
+    const request = events.isResumed(event) ? events.payload(this.handlerOf(event)) : '';
+    const wait = events.kind(event) === 'timer' ? length(events.at(event) - events.at(events.cause(event))) : '';
+    return [...values, request, wait, ...this.writes(event), ...new Set(sends.map((row) => this.message(row)))].join();
   }
 
   private repetitions(event: number, repeats: readonly number[]): string {

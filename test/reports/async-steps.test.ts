@@ -134,6 +134,40 @@ test('a merged step names all its senders', async () => {
   expect(merged.map(sendersOf)).toEqual([['b', 'c', 'd']]);
 });
 
+test.each([
+  ['nothing', {}],
+  ['the request', { request: (n) => n }],
+  ['the stored value', { stored: (n) => n }],
+  ['a message', { sent: (n) => n }],
+])('a merged step says whether the values of its events vary, if %s differs', async (name, differing) => {
+  const { request = () => 0, stored = () => 0, sent = () => 0 } = differing;
+  const main = async ({ id, call, send, listen, show, storage }) => {
+    if (id === 'b') {
+      listen({ progress() {} });
+      for (let n = 1; n <= 8; n++) await sleep(300).then(() => call('a', 'save', request(n)).catch(() => {}));
+      return;
+    }
+    const state = { saved: (await storage.get('first')) === undefined ? 0 : 100 };
+    show(() => state);
+    listen({
+      async save() {
+        await storage.get('second');
+        send('b', 'progress', sent(state.saved));
+        await storage.put('first', stored(state.saved));
+        await storage.put('second', true);
+        state.saved++;
+      },
+    });
+  };
+  const ids = ['a', 'b'];
+  const { trace } = await play(main, { ids, record: true });
+  const secondWrite = trace.at.filter((_, i) => trace.kinds[trace.kind[i]] === 'write')[1];
+  const faults = [crash({ node: 'a', at: secondWrite + 1, for: '1ms' })];
+  const steps = await stepsWith(main, (view) => view.state('a')?.saved !== 106, { ids, faults });
+  const merged = steps.filter(({ all }) => /stores first[^]*\d+ times/.test(all));
+  expect(merged.map(({ all }) => all.includes('values vary'))).toEqual([name !== 'nothing']);
+});
+
 test('a payload is not attributed to a receiver that has got another', async () => {
   const main = async ({ id, peers, listen, send, show }) => {
     const state = { isSent: false };
