@@ -12,28 +12,19 @@ export const withoutStores: InContext = (callback) => callback();
 /** The contexts of one run. */
 export class AsyncContexts {
   private root: AsyncResource | undefined = undefined;
-  /** The scope of the turn that is running. */
-  private current: AsyncResource | undefined = undefined;
-  private stopHook: (() => void) | undefined = undefined;
   /** The instances that the nodes have used, and whether each was enabled before. */
   private readonly used = new Map<AsyncLocalStorage<unknown>, boolean>();
 
   /** Runs a turn, which starts without any store. */
   run<T>(turn: (this: T, callback: () => void) => void, self: T, callback: () => void): void {
-    this.current = this.root ??= removeStores(new (builtIn('node:async_hooks').AsyncResource)('orrery'));
-    this.current.runInAsyncScope(turn, self, callback);
+    this.root ??= removeStores(new (builtIn('node:async_hooks').AsyncResource)('orrery'));
+    this.root.runInAsyncScope(turn, self, callback);
   }
 
   /** Called before a node sets a store. Before Node 24, `enterWith` changes the resource that is running. */
   uses(storage: AsyncLocalStorage<unknown>): void {
     this.root = undefined;
-    this.stopHook ??= builtIn('node:v8').promiseHooks.onBefore(this.beforeJob.bind(this)) as () => void;
     if (!this.used.has(storage)) this.used.set(storage, Reflect.get(storage, 'enabled') !== false);
-  }
-
-  /** Node tracks promises only from the first store on. The job of an older one runs in the turn's scope, and must see no store. */
-  private beforeJob(): void {
-    if (this.current !== undefined) removeStores(this.current);
   }
 
   /** Returns a function whose callbacks each start with the present stores, as the requests of a server do. */
@@ -46,7 +37,6 @@ export class AsyncContexts {
 
   /** Before Node 24, every new promise visits each enabled instance, so a search would become quadratic. */
   end(): void {
-    this.stopHook?.();
     for (const [storage, wasEnabled] of this.used) if (!wasEnabled) storage.disable();
   }
 }
