@@ -183,6 +183,11 @@ describe('guesses', () => {
     expect(nodesOf(after(pass, five, needs(needed)))).toBe(expected);
   });
 
+  test('an instantaneous fault is one of the last faults', () => {
+    const trial = trialOf([...[1, 2, 3].map((n) => down(n, s(n), ms(1))), down(4), destroy({ node: 'n5', at: s(5) })]);
+    expect(nodesOf(after((m) => likely.keepLastFaults(m, 2), trial, needs('5')))).toBe('45');
+  });
+
   test('a trigger on several nodes becomes the crash of one', () => {
     const trial = trialOf([correlated({ nodes: ['n1', 'n2', 'n3'], at: s(1), for: s(1) })]);
     const fails = ({ faults }) => JSON.stringify(faults).includes('n2');
