@@ -59,9 +59,18 @@ function optimiseForDesign(): void {
   setFlagsFromString('--min-semi-space-size=16');
 }
 
+/**
+ * Node can crash with SIGSEGV if a worker ends while V8 compiles WebAssembly for it in the background. Reading a global
+ * such as `Headers` starts that for Node's HTTP parser, and a short run can end first.
+ */
+function compileWasmSynchronously(): void {
+  if (LATER[MAJOR] !== undefined) setFlagsFromString('--no-wasm-async-compilation');
+}
+
 /** Sets the flags for a command. Call it before loading any code: V8 rejects bytecode that was saved with other flags. */
 export function tuneFor(command: string, workload: Workload): void {
   optimiseLater();
+  compileWasmSynchronously();
   if (workload === 'design') optimiseForDesign();
   else disableHelperThreads();
   // It saves about a tenth of a search. Programs spend their time in their own code.
