@@ -152,8 +152,9 @@ test.each([
     listen({
       async save() {
         await storage.get('second');
+        const saving = storage.put('first', stored(state.saved));
         send('b', 'progress', sent(state.saved));
-        await storage.put('first', stored(state.saved));
+        await saving;
         await storage.put('second', true);
         state.saved++;
       },
