@@ -29,13 +29,16 @@ export async function askTemplate(
   output.write(`${QUESTION}\n`);
   const prompt = `Type 1 to ${TEMPLATES.length}, or only Enter for a starter design without a bug: `;
   const lines = createInterface({ input, output, prompt });
+  // The last replies can follow the end of the input, after which a prompt would throw.
+  let isOpen = true;
+  lines.once('close', () => (isOpen = false));
   try {
     lines.prompt();
     for await (const line of lines) {
       const reply = line.trim();
       const template = TEMPLATES.find((name, i) => reply === name || reply === String(i + 1));
       if (template !== undefined || reply === '') return template;
-      lines.prompt();
+      if (isOpen) lines.prompt();
     }
   } finally {
     lines.close();

@@ -6,14 +6,13 @@ import { Decoder, Encoder } from '../../programs/os/protocols/http2/hpack.ts';
 import { encodeFrame, PREFACE, TYPE } from '../../programs/os/protocols/http2/frames.ts';
 import { decodeHuffman, encodeHuffman } from '../../programs/os/protocols/http2/huffman.ts';
 import { testAuthority } from '../../entries/programs.ts';
-import { NODE_MAJOR } from '../../programs/node/realm/versions.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 
 const FOLDER = 'test/programs/http2';
 
 test.each([
   ['features.cjs', 'closed'],
-  ['violations.cjs', `empty window update: goaway ${NODE_MAJOR < 26 ? 2 : 1}`],
+  ['violations.cjs', 'empty window update: goaway 1'],
 ])('%s prints the same as in plain Node', async (main, last) => {
   const { lines } = await simulate(FOLDER, { app: { main } });
   expect(lines()).toEqual(await inPlainNode(`${FOLDER}/${main}`, { timeout: 60_000 }));

@@ -46,7 +46,7 @@ test.each([
   ['queueMicrotask', 'queueMicrotask()', () => queueMicrotask(nothing)],
   ['nextTick', 'process.nextTick()', () => process.nextTick(nothing)],
   ['a stream', 'process.nextTick()', () => new Readable({ read: nothing }).on('data', nothing)],
-  ['gzip', 'process.nextTick()', () => gzip('text', nothing)],
+  ['gzip', 'I/O', () => gzip('text', nothing)],
   ['a saved setTimeout', 'setTimeout()', () => saved.setTimeout.call(undefined, nothing, 5)],
   ['a saved setImmediate', 'setImmediate()', () => saved.setImmediate.call(undefined, nothing)],
   ['a saved queueMicrotask', 'queueMicrotask()', () => saved.queueMicrotask.call(undefined, nothing)],

@@ -30,7 +30,12 @@ const DATE_SCRIPT = `
   const evaluate = () => JSON.parse(readFileSync(0, 'utf8')).map(([given, method, args]) => {
     const date = new Date(...given);
     const days = new Intl.RelativeTimeFormat();
-    const result = method === 'format' ? new Intl.DateTimeFormat(...args).format(+date || 0) : date[method](...args);
+    let result;
+    try {
+      result = method === 'format' ? new Intl.DateTimeFormat(...args).format(+date || 0) : date[method](...args);
+    } catch (error) {
+      result = error;
+    }
     return [String(result), String(+date), String(Date.parse(given[0])), (+date).toLocaleString(), 1234n.toLocaleString(), days.format(1, 'day')].join('|');
   });
   const print = () => void process.stdout.write(JSON.stringify(evaluate()));

@@ -30,10 +30,12 @@ const primeJob =
     return () => arrayBufferOf(bytesOf(randomPrime(source, options)));
   };
 
+const fill = (source: RandomSource, target: Bytes, offset: number, size: number): void =>
+  viewOf(target).set(randomBytes(source, size), offset);
+
 const seededJobs = (source: RandomSource): Readonly<Record<string, Job>> => ({
   ...keyPairJobs(source),
-  RandomBytesJob: (target: Bytes, offset: number, size: number) => () =>
-    viewOf(target).set(randomBytes(source, size), offset),
+  RandomBytesJob: (target: Bytes, offset: number, size: number) => () => fill(source, target, offset, size),
   RandomPrimeJob: primeJob(source),
   SecretKeyGenJob: (bits: number) => () => keyHandle(native().kKeyTypeSecret, randomBytes(source, bits >>> 3)),
   SignJob: signJob(source),
@@ -90,6 +92,7 @@ export function cryptoBinding(thread: CryptoHost): Record<string, unknown> {
     Hmac: hmacClass(thread),
     Sign: signClass(thread),
     publicEncrypt: publicEncrypt(thread),
+    randomFillSync: (target: Bytes, offset: number, size: number) => fill(thread, target, offset, size),
     secureBuffer: (size: number) => new Uint8Array(size),
     getFipsCrypto: () => 0,
     setFipsCrypto: setFips,

@@ -83,11 +83,8 @@ const ec: KeyGenerator = (source, template, name: string, parameterEncoding: num
 /** Generates the keys of RFC 8410, whose secret is any string of the right length. */
 const octets: KeyGenerator = (source, template, id: number | string) => {
   const { EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448 } = native();
-  if (
-    ![EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448, 'Ed25519', 'Ed448', 'X25519', 'X448'].includes(
-      id,
-    )
-  )
+  const ids: readonly unknown[] = [EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448];
+  if (!ids.includes(id) && !/^(ed|x)(25519|448)$/i.test(String(id)))
     throw refusal('generating a post-quantum key', 'generate it in advance and read it from a file');
   const { algorithm, secret } = partsOf(template(id));
   return keyFromParts(algorithm.whole, encode(TAG.octets, randomBytes(source, secret.body.length)));

@@ -19,8 +19,10 @@ export function webCall(name: string, args: readonly unknown[]): WebCall {
   if (!name.endsWith('KeyPairGenJob'))
     return { args, convert: (result: unknown) => (Buffer.isBuffer(result) ? arrayBufferOf(result) : result) };
   const [algorithm, publicUsages, privateUsages, isExtractable] = args.slice(-4);
+  // Only that mode takes a name such as `Ed25519` with its capital.
+  const parameters = name === 'NamedKeyPairGenJob' ? [String(args[0]).toLowerCase()] : args.slice(0, -4);
   return {
-    args: [...args.slice(0, -4), ...Array.from({ length: ENCODING_ARGUMENTS })],
+    args: [...parameters, ...Array.from({ length: ENCODING_ARGUMENTS })],
     convert: ([publicKey, privateKey]: [KeyHandle, KeyHandle]) => ({
       publicKey: cryptoKey(publicKey, algorithm, publicUsages, true),
       privateKey: cryptoKey(privateKey, algorithm, privateUsages, isExtractable),

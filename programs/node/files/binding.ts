@@ -1,11 +1,12 @@
 /** Replaces `internalBinding('fs')`. It includes the functions and argument checks of every supported Node. */
 import type { Thread } from '../runtime/thread.ts';
+import { OPEN_FLAGS } from '../../os/base/linux.ts';
 import { copyBinding } from './copy-binding.ts';
 import { attempt, Errno, fail, likeNative, type Path } from '../../os/files/errno.ts';
 import { fileHandleClass } from './file-handle.ts';
 import { Directory, type Inode } from '../../os/files/inode.ts';
 import { bytesOf, encode, textOf } from '../../os/files/names.ts';
-import { copyFile, makeDirectories, makeTemporaryDirectory, removeTree } from '../../os/files/operations.ts';
+import { copyFile, makeDirectories, makeTemporary, removeTree } from '../../os/files/operations.ts';
 import { checkAccess } from '../../os/files/paths.ts';
 import { copyingPaths, FSReqCallback, Requests, USE_PROMISES, type Request } from './requests.ts';
 import { statFieldsOf } from '../../os/files/stats.ts';
@@ -227,7 +228,11 @@ function attributes({ calls, requests, checkFd }: Parts): object {
   ]);
 }
 
+const NEW_FILE = OPEN_FLAGS.O_RDWR | OPEN_FLAGS.O_CREAT | OPEN_FLAGS.O_EXCL;
+
 function entries({ thread, calls, requests }: Parts): object {
+  const random = (): number => thread.random();
+  const handleClass = (): new (fd: number) => object => Reflect.get(thread.binding('fs'), 'FileHandle');
   const change = (
     request: Request,
     call: readonly [string, Path] | readonly [string, Path, Path],
@@ -248,12 +253,16 @@ function entries({ thread, calls, requests }: Parts): object {
         return first === undefined ? undefined : textOf(first);
       }),
     mkdtemp: (prefix: Path, encoding: unknown, request: Request) =>
-      requests.run(request, ['mkdtemp', `${textOf(bytesOf(prefix))}XXXXXX`], () =>
-        encode(
-          makeTemporaryDirectory(calls, prefix, () => thread.random()),
-          encoding,
-        ),
-      ),
+      requests.run(request, ['mkdtemp', `${textOf(bytesOf(prefix))}XXXXXX`], () => {
+        const [name] = makeTemporary(prefix, random, (path) => calls.mkdir(path, 0o700));
+        return encode(name, encoding);
+      }),
+    mkstemp: (prefix: Path, encoding: unknown, request: Request) =>
+      requests.run(request, ['mkstemp', `${textOf(bytesOf(prefix))}XXXXXX`], () => {
+        const open = (path: Path): number => requests.reports.opened(calls.open(path, NEW_FILE, 0o600), path, NEW_FILE);
+        const [name, fd] = makeTemporary(prefix, random, open);
+        return [encode(name, encoding), request === USE_PROMISES ? new (handleClass())(fd) : fd];
+      }),
     rmdir: (path: Path, request: Request) => change(request, ['rmdir', path], () => calls.rmdir(path)),
     unlink: (path: Path, request: Request) => change(request, ['unlink', path], () => calls.unlink(path)),
     rmSync: (path: Path, _retries: number, isRecursive: boolean) =>

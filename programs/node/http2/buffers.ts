@@ -27,6 +27,8 @@ export const native = (): NativeBinding => bindingOf<NativeBinding>('http2');
 
 export interface Options extends SessionOptions {
   readonly maxHeaderPairs: number;
+  /** The window of the whole connection, if the program sets it. */
+  readonly connectionWindow: number | undefined;
   readonly maxPings: number;
   readonly maxPendingSettings: number;
   /** In bytes. */
@@ -47,8 +49,8 @@ const SETTINGS = [
 ] as const;
 const CUSTOM_COUNT = SETTINGS.length + 1;
 
-/** The session behaves like the nghttp2 of the running Node, which changed in version 1.67. */
-const PROMOTES_STREAM_ERRORS = Number(process.versions['nghttp2']?.split('.')[1]) >= 67;
+/** The session behaves like the nghttp2 of the running Node, which changed in version 1.69. */
+const PROMOTES_STREAM_ERRORS = Number(process.versions['nghttp2']?.split('.')[1]) < 69;
 
 /** The states of a stream, numbered as in nghttp2. */
 const STATE = { idle: 1, open: 2, reservedLocal: 3, reservedRemote: 4, halfClosedLocal: 5, halfClosedRemote: 6 };
@@ -88,6 +90,7 @@ export class Buffers {
       resetRate: option(10, 33),
       resetBurst: option(11, 1000),
       isStrict: option(12, 0) === 0,
+      connectionWindow: option(13, 0) || undefined,
       promotesStreamErrors: PROMOTES_STREAM_ERRORS,
       customSettings: Array.from(
         { length: settingsBuffer[CUSTOM_COUNT] ?? 0 },

@@ -1,7 +1,6 @@
 /** Reports the events of a session to Node's library, and applies the limits that Node adds to those of nghttp2. */
 import type { AsyncResource } from 'node:async_hooks';
 import { asyncResource } from '../network/handle.ts';
-import { NODE_MAJOR } from '../realm/versions.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { native, type Buffers, type Options } from './buffers.ts';
 import { makeCallback, type Callback, type Callbacks } from './callbacks.ts';
@@ -30,9 +29,6 @@ export type Acknowledgement = (isAcknowledged: boolean, payload?: Buffer) => voi
 
 /** The approximate size of a native stream, which counts towards `maxSessionMemory`. */
 const STREAM_MEMORY = 500;
-
-/** Whether the GOAWAY for a violation keeps its error code, and always ends the session with an error. */
-const REPORTS_AFTER_GOAWAY = NODE_MAJOR >= 26;
 
 /** Returns a copy with memory of its own, so that a program cannot see other bytes through its `buffer`. */
 const copyOf = (bytes: Buffer): Buffer => Buffer.from(new Uint8Array(bytes).buffer);
@@ -67,6 +63,7 @@ export class Connection implements SessionListener {
     this.options = buffers.readOptions(isServer);
     this.session = new Session(this.options, this);
     this.transport = new Transport(thread, this.session, () => this.checkClose());
+    if (this.options.connectionWindow !== undefined) this.session.resizeWindow(this.options.connectionWindow);
     this.statistics = new SessionStatistics(thread);
     this.limitAt(native().kSessionMaxInvalidFrames)[0] = 1000;
     this.limitAt(native().kSessionMaxRejectedStreams)[0] = 100;
@@ -104,7 +101,7 @@ export class Connection implements SessionListener {
 
   private checkClose(): void {
     const isTerminated = this.session.phase !== 'open' && !this.transport.isClosing && !this.isClosingGracefully;
-    if (REPORTS_AFTER_GOAWAY && isTerminated && !this.hasPendingData) this.onError(ERROR.protocol);
+    if (isTerminated && !this.hasPendingData) this.onError(ERROR.protocol);
     if (this.isClosingGracefully && !this.hasPendingData) this.call(this.owner.ongracefulclosecomplete);
   }
 
@@ -190,7 +187,7 @@ export class Connection implements SessionListener {
       this.session.ignoresInput = true;
       this.call(this.callbacks.error, ERROR.callbackFailure, 'ERR_HTTP2_TOO_MANY_INVALID_FRAMES');
     } else if (error !== undefined) {
-      if (REPORTS_AFTER_GOAWAY) this.session.terminate(error === ERROR.protocol ? CODE.protocol : CODE.streamClosed);
+      this.session.terminate(error === ERROR.protocol ? CODE.protocol : CODE.streamClosed);
       this.onError(error);
     }
   }

@@ -128,8 +128,14 @@ export class Http2StreamHandle extends StreamHandle {
 
   readStart(): number {
     this.#isReading = true;
-    this.#connection.session.consume(this.#id, this.#unread);
-    this.#unread = 0;
+    return this.consumeInbound(0);
+  }
+
+  /** Returns the bytes that the program has read to the window. `buffered` is the number that it has yet to read. */
+  consumeInbound(buffered: number): number {
+    const count = Math.max(0, this.#unread - buffered);
+    this.#connection.session.consume(this.#id, count);
+    this.#unread -= count;
     return this.#submitted();
   }
 

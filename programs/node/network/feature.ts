@@ -1,7 +1,8 @@
 /** Node's `net`, `dgram`, `dns`, `http` and `fetch`. */
 import { wordList } from '../../../sim/base/word-list.ts';
 import { reusableModule } from '../library/reusable.ts';
-import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
+import { modulesBelow } from '../realm/internals.ts';
+import { lazyGlobal, type Exports, type Feature, type Thread } from '../runtime/thread.ts';
 import { dnsBinding } from './dns-binding.ts';
 import { httpBinding } from './http-binding.ts';
 import { jsStreamBinding } from './js-stream-binding.ts';
@@ -18,7 +19,16 @@ const FRESH = wordList(`
   _http_outgoing _http_server internal/deps/undici/undici
 `);
 
-const incomingMessages = reusableModule('_http_incoming');
+/** Later releases of Node 26 have moved the `_http_` modules to this folder, and keep their names as aliases. */
+const MOVED = 'internal/http/';
+
+let fresh: readonly string[] | undefined;
+let incomingMessages: ((thread: Thread) => Exports) | undefined;
+
+function incomingOf(thread: Thread): Exports {
+  incomingMessages ??= reusableModule(modulesBelow(MOVED).length > 0 ? `${MOVED}incoming` : '_http_incoming');
+  return incomingMessages(thread);
+}
 
 const FROM_UNDICI = [
   'Headers',
@@ -37,8 +47,8 @@ export function networkFeature(thread: Thread, stack: NetworkStack): Feature {
   let shared: Sockets | undefined;
   const sockets = (): Sockets => (shared ??= new Sockets(thread, stack));
   return {
-    fresh: FRESH,
-    modules: { _http_incoming: () => incomingMessages(thread) },
+    fresh: (fresh ??= [...FRESH, ...modulesBelow(MOVED)]),
+    modules: { _http_incoming: () => incomingOf(thread) },
     bindings: {
       // Node does not have this binding. It lets other features list the open handles.
       orrery_sockets: sockets,

@@ -114,6 +114,11 @@ export abstract class SocketHandle<S extends ByteStream> extends StreamHandle {
     this.network.poller.schedule(this.#poll, this.thread.loop);
   }
 
+  /** An HTTP agent asks this before it reuses a connection. The end of the stream and an error count too. */
+  hasPendingRead(): boolean {
+    return this.#stream?.isReadable === true;
+  }
+
   #canRead(): boolean {
     return this.#isReading && this.#stream?.isReadable === true;
   }

@@ -31,6 +31,8 @@ interface Origin {
 
 type Range = [lowest: number, highest: number, figures: number];
 
+const DELAYS: Range = [1_000, Number.MAX_SAFE_INTEGER, 3];
+
 /** Keeps the latest `count` chunks, each of `size` nanoseconds or records. The native class reads the host's clock. */
 const slidingWindowClass = (thread: Thread, given: PerformanceBinding): unknown =>
   function SlidingWindowHistogram(...args: [...Range, count: number, isTimed: boolean, size: bigint]): object {
@@ -75,8 +77,8 @@ function performanceBinding(thread: Thread, origin: Origin, now: () => number): 
   milestones[given.constants['NODE_PERFORMANCE_MILESTONE_LOOP_EXIT'] as number] = -1;
   const ignore = (): void => undefined;
   /** Samples the interval of a timer, as Node does. It grows when the process is paused or blocked on the disk. */
-  const createELDHistogram = (resolutionMs: number): Histogram => {
-    const histogram = new given.Histogram(1_000, Number.MAX_SAFE_INTEGER, 3);
+  const createELDHistogram = (resolutionMs: number, _perIteration: boolean, ...range: Range | []): Histogram => {
+    const histogram = new given.Histogram(...(range.length === 0 ? DELAYS : range));
     let task: Task | undefined;
     const start = (): void => {
       const since = thread.loop.now;
@@ -98,10 +100,12 @@ function performanceBinding(thread: Thread, origin: Origin, now: () => number): 
     // Code takes no virtual time, so the loop is always idle.
     loopIdleTime: now,
     uvMetricsBuffer: [0, 0, 0],
+    uvMetricsBigIntBuffer: [0n, 0n, 0n],
     uvMetricsInfo: () => [0, 0, 0],
     // Garbage collection is not deterministic, so observers see none.
     installGarbageCollectionTracking: ignore,
     removeGarbageCollectionTracking: ignore,
+    updateGarbageCollectionTracking: ignore,
     setupObservers: ignore,
   };
 }

@@ -28,13 +28,14 @@ export function makeDirectories(calls: SystemCalls, path: Path, mode: number): s
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
 
-export function makeTemporaryDirectory(calls: SystemCalls, prefix: Path, random: () => number): string {
+/** Tries random names until `create` finds one that is free. Returns that name and the result. */
+export function makeTemporary<T>(prefix: Path, random: () => number, create: (path: Path) => T): [string, T] {
   for (;;) {
     const suffix = Array.from({ length: 6 }, () => LETTERS[Math.floor(random() * LETTERS.length)]).join('');
     const path = bytesOf(prefix) + suffix;
-    const failure = attempt(() => calls.mkdir(asPath(path), 0o700));
-    if (!(failure instanceof Errno)) return path;
-    if (failure.code !== 'EEXIST') throw failure;
+    const result = attempt(() => create(asPath(path)));
+    if (!(result instanceof Errno)) return [path, result];
+    if (result.code !== 'EEXIST') throw result;
   }
 }
 

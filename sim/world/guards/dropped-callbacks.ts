@@ -30,6 +30,8 @@ interface Resource {
   readonly _repeat?: number | null;
   /** Set on a job of `node:crypto` if it is asynchronous. */
   readonly ondone?: unknown;
+  /** The input of a compression while an asynchronous write is pending. */
+  readonly buffer?: object | null;
   hasRef?(): boolean;
 }
 
@@ -137,6 +139,8 @@ export class DroppedCallbacks {
     } else if (type === 'MESSAGEPORT' && this.isSystemCode) {
       // A port has a reference while it has a listener. Those of `structuredClone` have none.
       this.watch(resource, 'I/O', () => resource.hasRef?.() === true);
+    } else if (type === 'ZLIB' && this.isSystemCode) {
+      this.watch(resource, 'I/O', () => isObject(resource.buffer));
     } else if (type.endsWith('REQUEST') && type !== 'RANDOMBYTESREQUEST' && this.isSystemCode) {
       this.watch(resource, 'I/O', () => resource.ondone !== undefined);
     }

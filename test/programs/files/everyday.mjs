@@ -13,7 +13,10 @@ const USES = {
   'descriptor 1': () => [...Buffer.from('né\n')].map((byte) => fs.writeSync(1, Buffer.of(byte))),
   'copy of the module': () => typeof Object.defineProperties({}, Object.getOwnPropertyDescriptors(fs)).ReadStream,
   'null device': () => [fs.writeFileSync('/dev/null', 'x'), fs.readFileSync('/dev/null', 'utf8')],
-  'zero device': async () => (await (await fs.promises.open('/dev/zero')).read(Buffer.from('ab'), 0, 2)).buffer,
+  async 'zero device'() {
+    await using file = await fs.promises.open('/dev/zero');
+    return (await file.read(Buffer.from('ab'), 0, 2)).buffer;
+  },
   'private file': () => (fs.writeFileSync('key', 'one\ntwo', { mode: 0o600 }), fs.readFileSync('key', 'utf8')),
   'read-only descriptor': () => fs.writeSync(fs.openSync('key', 'r'), 'x'),
   'missing file': () => fs.promises.rename('missing', 'other'),

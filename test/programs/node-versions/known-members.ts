@@ -29,6 +29,7 @@ export const KNOWN = {
     ECDHConvertKey ECKeyExportJob .run EcKeyPairGenJob .run HKDFJob .run Hash .digest .update HashJob .run Hmac
     .digest .init .update HmacJob .run KEMDecapsulateJob .run KEMEncapsulateJob .run KangarooTwelveJob .run
     KeyObjectHandle .checkEcKeyData .equals .export .exportECPrivateRaw .exportECPublicRaw .exportJwk
+    .exportECPrivatePkcs8
     .getAsymmetricKeyType .getKeyType .getSymmetricKeySize .init .initECPrivateRaw .initECRaw .initEDRaw .initJwk
     .initPqcRaw .keyDetail .rawPrivateKey .rawPublicKey .rawSeed KmacJob .run Mac .final .update NamedKeyPairGenJob
     .run NidKeyPairGenJob .run PBKDF2Job .run RSACipherJob .run RSAKeyExportJob .run RandomBytesJob .run
@@ -36,7 +37,8 @@ export const KNOWN = {
     .addCRL .addRootCerts .close .enableTicketKeyCallback .getCertificate .getIssuer .getMaxProto .getMinProto
     .getTicketKeys .init .loadPKCS12 .setAllowPartialTrustChain .setCert .setCertificateCompression .setCipherSuites
     .setCiphers .setClientCertEngine .setDHParam .setECDHCurve .setEngineKey .setKey .setMaxProto .setMinProto
-    .setOptions .setSessionIdContext .setSessionTimeout .setSigalgs .setTicketKeys Sign .init .sign .update SignJob
+    .setOptions .setSessionIdContext .setSessionTimeout .setSigalgs .setTicketKeys
+    .useOwnCA Sign .init .sign .update SignJob
     .run TurboShakeJob .run Verify .init .update .verify certExportChallenge certExportPublicKey certVerifySpkac
     createCryptoKeyClass createNativeKeyObjectClass createX509CertificateClass getBundledRootCertificates
     getCachedAliases getCachedMacAliases getCertificateCompressionAlgorithms getCipherInfo getCiphers
@@ -45,7 +47,8 @@ export const KNOWN = {
     getSystemCACertificates getUserRootCertificates internalVerifyIntegrity isCryptoKey isExtraRootCertsFileLoaded
     isKeyObject isX509Certificate oneShotDigest parsePKCS12 parseX509 privateDecrypt privateEncrypt publicDecrypt
     publicEncrypt resetRootCertStore secureBuffer secureHeapUsed setEngine setFipsCrypto setupFipsIndicatorChannel
-    startLoadingCertificatesOffThread statelessDH testFipsCrypto timingSafeEqual`,
+    startLoadingCertificatesOffThread statelessDH testFipsCrypto timingSafeEqual
+    getX509CertificateSnapshot isKeyAlgorithmAvailable parseX509Snapshot randomFillSync`,
   diagnostics_channel: `
     getOrCreateChannelIndex linkNativeChannel notifyChannelActive notifyChannelInactive subscribers`,
   fs: `
@@ -56,7 +59,7 @@ export const KNOWN = {
     cpSyncOverrideFile existsSync fchmod fchown fdatasync fstat fsync ftruncate futimes getFormatOfExtensionlessFile
     internalModuleReadJSON internalModuleStat lchown legacyMainResolve link lstat lutimes mkdir mkdtemp open
     openFileHandle read readBuffers readFileUtf8 readdir readdirRecursive readlink realpath rename rmSync rmdir stat
-    statFsValues statValues statfs symlink unlink utimes writeBuffer writeBuffers writeFileUtf8 writeString`,
+    statFsValues statValues statfs symlink unlink utimes writeBuffer writeBuffers writeFileUtf8 writeString mkstemp`,
   fs_dir: `
     DirHandle .close .read opendir opendirSync`,
   fs_event_wrap: `
@@ -64,7 +67,7 @@ export const KNOWN = {
   http2: `
     Http2Session .altsvc .consume .destroy .goaway .hasPendingData .localSettings .origin .ping .receive .refreshState
     .remoteSettings .request .setGracefulClose .setLocalWindowSize .setNextStreamID .settings .updateChunksSent
-    Http2Stream ._externalStream .bytesRead .bytesWritten .destroy .fd .id .info .isStreamBase .onread .priority
+    Http2Stream ._externalStream .bytesRead .bytesWritten .consumeInbound .destroy .fd .id .info .isStreamBase .onread .priority
     .pushPromise .readStart .readStop .refreshState .respond .rstStream .shutdown .trailers .useUserBuffer
     .writeAsciiString .writeBuffer .writeLatin1String .writeUcs2String .writeUtf8String .writev constants
     nameForErrorCode nghttp2ErrorString optionsBuffer packSettings refreshDefaultSettings sessionState sessionStats
@@ -93,11 +96,13 @@ export const KNOWN = {
     getAvailableParallelism getCPUs getFreeMem getHomeDirectory getHostname getInterfaceAddresses getLoadAvg
     getOSInformation getPriority getTotalMem getUptime getUserInfo setPriority`,
   performance: `
-    Histogram .add .cliffsD .cohensD .countBigInt .exceedsBigInt .export .ksTest .linearBuckets .logBuckets
+    Histogram .diff .resetCount .snapshot
+    .add .cliffsD .cohensD .countBigInt .exceedsBigInt .export .ksTest .linearBuckets .logBuckets
     .mannWhitneyTest .maxBigInt .meanCI .minBigInt .percentileBigInt .percentileCI .percentiles .percentilesAt
     .percentilesBigInt .qrde .recordCorrected .subtract .welchTest SlidingWindowHistogram .reset .snapshot constants
     createELDHistogram installGarbageCollectionTracking loopIdleTime markBootstrapComplete milestones notify now
-    observerCounts removeGarbageCollectionTracking setupObservers uvMetricsBuffer uvMetricsInfo`,
+    observerCounts removeGarbageCollectionTracking setupObservers uvMetricsBuffer uvMetricsInfo
+    updateGarbageCollectionTracking uvMetricsBigIntBuffer`,
   pipe_wrap: `
     Pipe .bind .connect .fchmod .listen .open PipeConnectWrap constants`,
   process_methods: `
@@ -123,7 +128,8 @@ export const KNOWN = {
     .loadSession .newSessionDone .onread .readStart .readStop .receive .renegotiate .requestOCSP .setALPNProtocols
     .setKeyCert .setMaxSendFragment .setOCSPResponse .setPskIdentityHint .setServername .setSession .setVerifyMode
     .shutdown .start .useUserBuffer .verifyError .writeAsciiString .writeBuffer .writeLatin1String .writeQueueSize
-    .writeUcs2String .writeUtf8String .writesIssuedByPrevListenerDone .writev wrap`,
+    .writeUcs2String .writeUtf8String .writesIssuedByPrevListenerDone .writev wrap
+    hasOpenSSLErrorForTesting injectOpenSSLErrorForTesting`,
   tty_wrap: `
     TTY .getWindowSize .setRawMode isTTY`,
   udp_wrap: `
@@ -136,5 +142,5 @@ export const KNOWN = {
   zlib: `
     BrotliDecoder .close .init .params .reset .write .writeSync BrotliEncoder .close .init .params .reset .write
     .writeSync Zlib .jsref .close .init .params .reset .write .writeSync ZstdCompress .close .init .params .reset .write
-    .writeSync ZstdDecompress .close .init .params .reset .write .writeSync crc32`,
+    .writeSync ZstdDecompress .close .init .params .reset .write .writeSync crc32 crc32c`,
 };

@@ -1,7 +1,11 @@
 // Prints the same in plain Node and on a machine. It skips the functions that the running Node does not have.
 const crypto = require('node:crypto');
+const { once } = require('node:events');
 const fs = require('node:fs');
-const { createSlidingWindowHistogram } = require('node:perf_hooks');
+const http2 = require('node:http2');
+const net = require('node:net');
+const { createSlidingWindowHistogram, monitorEventLoopDelay } = require('node:perf_hooks');
+const { setTimeout: sleep } = require('node:timers/promises');
 const tls = require('node:tls');
 const util = require('node:util');
 const zlib = require('node:zlib');
@@ -30,6 +34,52 @@ const cases = {
       entries.map((one) => [one.parentPath, one.name, one.isFile()]),
     ];
   },
+  async temporaryFiles() {
+    if (!fs.mkstempSync) return;
+    const { path, fd } = fs.mkstempSync('sync-');
+    const { handle } = await fs.promises.mkstemp('promise-');
+    await handle.writeFile('abc');
+    const { size } = await handle.stat();
+    await handle.close();
+    const failure = await util
+      .promisify(fs.mkstemp)('absent/')
+      .catch(({ message }) => message);
+    return [path.length, fs.fstatSync(fd).mode, fs.existsSync(path), size, failure];
+  },
+  async pendingRead() {
+    const server = net.createServer((socket) => socket.end());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const client = net.connect({ port: server.address().port, host: '127.0.0.1' });
+    client.pause();
+    await once(client, 'connect');
+    await sleep(50);
+    const isPending = client._handle.hasPendingRead?.();
+    client.destroy();
+    server.close();
+    // Node's HTTP agent asks for it in the releases that have this function.
+    return fs.mkstemp && isPending;
+  },
+  async slowHttp2Reader() {
+    const server = http2
+      .createServer()
+      .on('stream', (stream) => stream.on('error', Boolean).end(Buffer.alloc(600_000)));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const client = http2.connect(`http://127.0.0.1:${server.address().port}`, { connectionWindowSize: 200_000 });
+    const stream = client.request().on('readable', () => {});
+    await sleep(200);
+    const result = [
+      stream.readableLength,
+      client.state.effectiveLocalWindowSize,
+      Buffer.concat(await stream.toArray()).length,
+    ];
+    client.close();
+    server.close();
+    return result;
+  },
+  metrics() {
+    const delays = monitorEventLoopDelay({ lowest: 5, highest: 1_000, figures: 1 });
+    return [typeof performance.nodeTiming.uvMetricsInfoBigInt?.loopCount, delays.count];
+  },
   blob: () => fs.openAsBlobSync?.('tree/ä/large').size,
   async zip() {
     if (!zlib.ZipFile) return;
@@ -52,6 +102,11 @@ const cases = {
     const signature = await subtle.sign(algorithm, pair.privateKey, data);
     const attributes = [pair.publicKey, pair.privateKey].map((key) => [key.type, key.extractable, key.usages]);
     return [attributes, await subtle.verify(algorithm, pair.publicKey, signature, data)];
+  },
+  async namedWebKeys() {
+    const signing = await subtle.generateKey('Ed25519', false, ['sign', 'verify']);
+    const agreeing = await subtle.generateKey('X25519', false, ['deriveBits']);
+    return [signing.privateKey.algorithm, agreeing.privateKey.algorithm];
   },
   async webError() {
     const algorithm = { name: 'AES-GCM', length: 128, iv: Buffer.alloc(12) };

@@ -29,14 +29,14 @@ function proxy() {
   const agent = new http.Agent({ keepAlive: true, maxSockets: 5 });
   const seen = new WeakSet();
   let mostWaitingAtClose = 0;
-  const onEnd = () => {
+  const onClose = () => {
     mostWaitingAtClose = Math.max(mostWaitingAtClose, Object.values(agent.requests).flat().length);
     orrery.publish({ mostWaitingAtClose });
   };
   const forward = (_, response) =>
     http
       .get('http://server/', { agent }, (answer) => answer.pipe(response))
-      .on('socket', (socket) => seen.has(socket) || seen.add(socket.on('end', onEnd)))
+      .on('socket', (socket) => seen.has(socket) || seen.add(socket.on('close', onClose)))
       .on('error', () => response.end());
   http.createServer(forward).listen(80);
 }

@@ -13,7 +13,7 @@ export function connectionError(session: Session, code: number = CODE.protocol):
   session.terminate(code);
 }
 
-/** Rejects a malformed message or a violation of a stream's window. */
+/** Rejects a malformed message. */
 export function rejectStream(session: Session, id: number, code: number): void {
   if (session.options.promotesStreamErrors && code !== CODE.refusedStream) session.terminate(code);
   else session.reset(id, code);

@@ -24,10 +24,11 @@ export function receiveData(session: Session, frame: Frame): void {
   if (!session.window.receive(payload.length)) return session.terminate(CODE.flowControl);
   session.consume(0, payload.length);
   if (stream === undefined || stream.state === 'closing') return;
-  if (!stream.window.receive(payload.length)) rejectStream(session, id, CODE.flowControl);
+  if (!stream.window.receive(payload.length)) return session.terminate(CODE.flowControl);
   if (session.ignoresInput) return;
   if (data.length < payload.length) session.consume(id, payload.length - data.length);
-  if (data.length > 0 && !stream.message.data(data.length)) return rejectStream(session, id, CODE.protocol);
+  if (data.length > 0 && !stream.message.data(data.length))
+    return session.terminate(session.options.promotesStreamErrors ? CODE.protocol : CODE.internal);
   if (data.length > 0) session.listener.onData(id, data);
   if ((flags & FLAG.endStream) === 0) return payload.length === 0 ? session.listener.onInvalidFrame() : undefined;
   if (session.streams.get(id) !== stream) return;
