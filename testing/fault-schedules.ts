@@ -1,5 +1,5 @@
 /** Fault schedules for property-based testing with fast-check. The scenario's nemesis generates them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isInOwnTurn } from '../sim/async/host-process.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import { oneOf } from '../sim/base/one-of.ts';
@@ -15,6 +15,7 @@ import { checkLastingState } from '../sim/search/trials/trial.ts';
 import { aimedSchedule, type AimedSchedule } from './aimed-schedule.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { fewerFaults, milder } from './shrink-schedule.ts';
+import { shrinksOf } from './shrinks.ts';
 import { resampled, steadier } from './steady-faults.ts';
 import { expectManyRuns } from './pass-warnings.ts';
 import { forAnySeed, stormSchedule, type StormSchedule } from './storm-schedule.ts';
@@ -179,7 +180,7 @@ export class FaultSchedules extends fc.Arbitrary<FaultSchedule> {
   }
 
   override shrink(value: FaultSchedule, context: unknown): fc.Stream<fc.Value<FaultSchedule>> {
-    return fc.stream(this.smaller(value, (context ?? {}) as Shrinking));
+    return shrinksOf(this.smaller(value, (context ?? {}) as Shrinking));
   }
 
   private *smaller(

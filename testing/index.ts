@@ -3,7 +3,7 @@
  * fast-check is a peer dependency. To run `orrery search` from a test, use `assertHolds` of `orrery/test`.
  *
  *     expect.extend(orreryMatchers);
- *     fc.assert(
+ *     await fc.assert(
  *       fc.property(faultSchedules(store), seeds(), (faults, seed) => {
  *         expect(() => run(store, { faults, seed })).toHold();
  *       }),

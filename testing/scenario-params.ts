@@ -1,5 +1,5 @@
 /** Generates parameter values for a scenario, within its declared bounds. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isAccepted } from '../sim/base/errors.ts';
 import { ms } from '../sim/base/time.ts';
 import type { Param } from '../sim/run/params.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { NemesisProfile } from '../sim/faults/nemesis/profile.ts';
 import { hasStormChecks } from '../sim/run/fault-window.ts';
 import { reactiveTurns } from '../sim/search/strategies/mixed-search.ts';

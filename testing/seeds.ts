@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Arbitrary } from './arbitrary.ts';
 
 /** Creates a fast-check arbitrary for seeds. It shrinks to shorter seeds. */

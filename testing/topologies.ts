@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { s, type Micros } from '../sim/base/time.ts';
 import type { NemesisTopology } from '../sim/faults/nemesis/topology.ts';
 import type { Arbitrary } from './arbitrary.ts';

@@ -1,9 +1,10 @@
 import { wholeNumber } from '../sim/base/numbers.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError } from '../sim/base/errors.ts';
 import { parsePeriod, type Duration, type Micros } from '../sim/base/time.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { fewer } from './shrink-schedule.ts';
+import { shrinksOf } from './shrinks.ts';
 
 /** The options of `workloads`. */
 export interface WorkloadsOptions {
@@ -98,7 +99,7 @@ class Workloads extends fc.Arbitrary<readonly PlannedOperation[]> {
     value: readonly PlannedOperation[],
     context: unknown,
   ): fc.Stream<fc.Value<readonly PlannedOperation[]>> {
-    return fc.stream(this.smaller(value, context));
+    return shrinksOf(this.smaller(value, context));
   }
 
   private *smaller(

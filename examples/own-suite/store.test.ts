@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { partition, run, s } from 'orrery';
 import { assertHolds } from 'orrery/test';
 import { faultSchedules, orreryMatchers, seeds } from 'orrery/testing';

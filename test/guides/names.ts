@@ -26,8 +26,8 @@ const FOREIGN = new Set(
     'LoadBalancer NodePort readinessProbe livenessProbe startupProbe preStop terminationGracePeriodSeconds --autoscale',
     'Server Redis FeignClient serviceId getenv kafkaTemplate sendToQueue KafkaListener',
     // Node, HTTP and npm packages
-    'createRequire fsyncSync EventEmitter nextTick Connection --import autoResendUnfulfilledCommands testTimeout includeErrorInReport jest.mock',
-    // Web APIs that Node 20 lacks
+    'createRequire fsyncSync EventEmitter nextTick Connection --import autoResendUnfulfilledCommands testTimeout jest.mock',
+    // Web APIs
     'WebSocket EventSource localStorage',
     // pnpm and Yarn
     'onlyBuiltDependencies approvedGitRepositories nodeLinker node-modules',

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
+import { transformSync } from 'esbuild';
 import fc from 'fast-check';
 import {
   asyncNodes,
@@ -77,18 +78,20 @@ test('a workload keeps the operations that its failure needs, even at time 0', (
   expect(fc.check(property).counterexample[0]).toHaveLength(7);
 });
 
-test("the guide's reporter puts the steps before the counterexample", () =>
+test("the guide's plugin starts the error with the steps, and keeps fast-check's seed and path", () =>
   inOwnTurn(() => {
     const guide = readFileSync(new URL('../../docs/guides/write-property-based-tests.md', import.meta.url), 'utf8');
-    const body = /^function reporter.*\n([^]*?)^}/m.exec(guide)[1];
-    const reporter = new Function('fc', 'details', body).bind(undefined, fc);
+    const [declaration] = /^const stepsFirst[^]*?^}\);/m.exec(guide);
+    const plugins = [new Function(`${transformSync(declaration, { loader: 'ts' }).code} return stepsFirst;`)()];
     const operations = firstFailing();
     const property = fc.property(fc.constant(FAULTS), (faults) => {
       expectRun(run(storeWith(operations), { faults })).toHold();
     });
-    expect(() => fc.assert(property, { reporter })).toThrow(/violates “linearizable register”[^]*Counterexample/);
+    expect(() => fc.assert(property, { seed: 7, plugins })).toThrow(
+      /violates “linearizable register”[^]*seed: 7, path: 0/,
+    );
     const passing = fc.property(fc.constant(0), () => true);
-    expect(() => fc.assert(passing, { reporter })).not.toThrow();
+    expect(() => fc.assert(passing, { plugins })).not.toThrow();
   }));
 
 test('a failure has a replay command only if the matcher knows the file of its scenario', () =>

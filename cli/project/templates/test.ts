@@ -26,18 +26,18 @@ function header(runner: Runner, asserts: boolean): string {
 
 const TITLE = 'the durable shop keeps every confirmed order, under any faults';
 
-const propertyTest = (runner: Runner, design: string, module: string): string => `import fc from 'fast-check';
+const propertyTest = (runner: Runner, design: string, module: string): string => `import * as fc from 'fast-check';
 import { run } from 'orrery';
 import { expectRun, faultSchedules, seeds } from 'orrery/testing';
 import { durableShop, unsafeShop } from './${module}';
 
-test('${TITLE}', ${runner === 'vitest' ? '{ timeout: 0 }, ' : ''}() => {
-  fc.assert(
+test('${TITLE}', ${runner === 'vitest' ? '{ timeout: 0 }, ' : ''}async () => {
+  await fc.assert(
     fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
       expectRun(() => run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
     }),
     // A bug that needs two well-timed faults can take thousands of runs.
-    { numRuns: 1000, includeErrorInReport: true },
+    { numRuns: 1000 },
   );
 });
 
