@@ -15,13 +15,13 @@ import { terminalOf, type Terminal } from './host/terminal.ts';
 import { asksForOverview, overviewText } from './commands/help.ts';
 import { usageText } from './commands/usage-errors.ts';
 import { RequestedDocuments } from './commands/requested-documents.ts';
-import { rejectBun } from '../sim/base/runtime.ts';
+import { checkRuntime } from '../sim/base/runtime.ts';
 
 /** Runs one command line and returns its exit code. Never throws. */
 export async function main(argv: readonly string[], terminal?: Terminal): Promise<ExitCode> {
   const at = terminal ?? terminalOf(process, argv);
   try {
-    rejectBun();
+    checkRuntime();
     if (argv[0] === COMPLETION_FLAG) {
       const answers = await completions(argv.slice(1));
       if (answers.length > 0) at.out(answers.join('\n'));

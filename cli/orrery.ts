@@ -1,12 +1,13 @@
 #!/usr/bin/env node
 /** The `orrery` executable. It is built on its own, and chooses V8's settings and the loader for all other modules. */
+import module from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { VERSION } from '../sim/run/version.ts';
 import { ScriptLoader } from './boot/script-loader.ts';
 import { workloadOf } from './boot/workload.ts';
 import { hasNodeFlags } from './host/run-thread.ts';
 import { isDebugged } from '../harness/host/debugger.ts';
-import { tuneFor, useCompileCache } from './host/v8-settings.ts';
+import { tuneFor } from './host/v8-settings.ts';
 import type * as Entry from './run-command.ts';
 
 const BUILD = new URL('..', import.meta.url);
@@ -24,7 +25,8 @@ async function loadEntry(argv: readonly string[]): Promise<unknown> {
   const needsModules = hasNodeFlags() || isDebugged() || Boolean(process.env['NODE_V8_COVERAGE']);
   tuneFor(command, workloadOf(argv));
   if (!needsModules) return new ScriptLoader(fileURLToPath(BUILD), command).start(ENTRY);
-  useCompileCache();
+  // A named import would fail on an older Node, before the command can say which version it needs.
+  module.enableCompileCache();
   return import(new URL(ENTRY, BUILD).href);
 }
 

@@ -15,7 +15,7 @@ import { ConfigError, type Scenario } from '../sim/index.ts';
 import { withSlashes } from '../programs/os/base/host-paths.ts';
 import { inBuild } from '../programs/os/base/in-build.ts';
 import { searchesOf, type AssertHoldsOptions, type Settings } from './assert-holds-options.ts';
-import { rejectBun } from '../sim/base/runtime.ts';
+import { checkRuntime } from '../sim/base/runtime.ts';
 import { isInOwnTurn } from '../sim/async/host-process.ts';
 import { blockingCalls } from '../sim/async/blocking-calls.ts';
 import { mustAwait } from './must-await.ts';
@@ -51,7 +51,7 @@ export function assertHolds<T extends Scenario | string | URL>(
   options?: AssertHoldsOptions,
 ): T extends Scenario ? void & Promise<void> : void;
 export function assertHolds(scenario: Scenario | string | URL, options: AssertHoldsOptions = {}): Promise<void> | void {
-  rejectBun();
+  checkRuntime();
   const searches = searchesOf(options);
   const errorOf = errorsAtCall();
   const assertPassed = (lines: Failure): void => {

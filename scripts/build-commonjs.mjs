@@ -38,7 +38,7 @@ const TWO_ENGINES =
   'Use the same module format for a test and its scenarios.';
 
 /**
- * Makes the engine of a build throw if the other format is loaded too, as in Jest's ESM mode before Node 24.9. One engine
+ * Makes the engine of a build throw if the other format is loaded too, as with `--no-experimental-require-module`. One engine
  * would take the other's `CallError` for a bug in an actor.
  *
  * @param {import('esbuild').Metafile} metafile
@@ -63,7 +63,7 @@ export async function writeCommonJs({ path, text }) {
     .replace(/\binstanceof (Map|Set|Error)\b/g, 'instanceof Any$1');
   const define = { 'import.meta.url': 'moduleUrl' };
   const banner = `'use strict';${basename(dirname(path)) === 'chunks' ? '' : FORWARD}${PRELUDE}`;
-  const { code } = await transform(source, { ...SHORT, format: 'cjs', target: 'node20', define, banner });
+  const { code } = await transform(source, { ...SHORT, format: 'cjs', target: 'node26', define, banner });
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path.replace(/js$/, 'cjs'), code);
 }

@@ -52,7 +52,7 @@ export async function buildScenarios(folder) {
     ...SHORT,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     mainFields: ['module', 'main'],
     // The default build of yaml needs Node's built-in modules.
     alias: { yaml: './node_modules/yaml/browser/index.js' },

@@ -18,7 +18,7 @@ jobs:
       matrix:
         groups:
           - test
-          - lint browser node-newest
+          - lint browser
           - manual package
           - fleet compatibility
           - real
@@ -26,10 +26,9 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          # The oldest supported version.
-          node-version: 20
+          node-version: 26
           cache: npm
-      # .ci/run installs Go and the other versions of Node with micromamba.
+      # .ci/run installs Go and some servers with micromamba.
       - uses: mamba-org/setup-micromamba@v2
       - run: ./.ci/run ${{ matrix.groups }}
       - uses: actions/upload-artifact@v4

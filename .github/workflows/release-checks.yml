@@ -21,8 +21,7 @@ jobs:
           - long
           - validate
           - all-reports
-          - node-26
-          - go-1.24 node-22 node-24 site
+          - go-1.24 site
           - fast start timed speed
     steps:
       - uses: actions/checkout@v4
@@ -31,10 +30,9 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          # The oldest supported version.
-          node-version: 20
+          node-version: 26
           cache: npm
-      # .ci/run installs Go and the other versions of Node with micromamba.
+      # .ci/run installs Go and some servers with micromamba.
       - uses: mamba-org/setup-micromamba@v2
       - run: ./.ci/run ${{ matrix.groups }}
       - uses: actions/upload-artifact@v4
@@ -51,7 +49,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       # This also builds dist/, which lists the bundled modules.
       - run: npm ci

@@ -10,7 +10,7 @@ export async function bundled(options: BuildOptions): Promise<string> {
     write: false,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'silent',
     // CommonJS dependencies need `require` for Node's built-in modules.
     banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },

@@ -155,6 +155,8 @@ function starterFiles({ folder, design, code }: StarterPlan): readonly File[] {
     [join(folder, test), testText(runner, design, jest, starter)],
   ];
   if (nodeFile !== undefined) files.unshift([join(folder, nodeFile), starterNode(typed)]);
-  if (typed && !hasCompiler) files.push([join(folder, 'tsconfig.json'), compilerText(runner)]);
+  const settings = join(folder, 'tsconfig.json');
+  // One in this folder is listed as skipped. One in a folder above must not be shadowed.
+  if (typed && (!hasCompiler || existsSync(settings))) files.push([settings, compilerText(runner)]);
   return files;
 }

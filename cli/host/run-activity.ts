@@ -1,6 +1,6 @@
 /** The worker's side of a WatchedThread: it serves tasks, and tells the watchdog what their runs are doing. */
 import { promiseHooks } from 'node:v8';
-import { parentPort, type TransferListItem } from 'node:worker_threads';
+import { parentPort, type Transferable } from 'node:worker_threads';
 import { exemptWith } from '../../programs/os/base/untimed.ts';
 import { activityListeners, type ActivityListener, type RunningProgram } from '../../programs/os/base/activity.ts';
 import { s, World, type Scenario } from '../../sim/internal.ts';
@@ -104,14 +104,14 @@ function countTask(): void {
 }
 
 /** Answers each task with the result of `work`. The buffers that it adds to `transfer` are moved instead of copied. */
-export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: TransferListItem[]) => Promise<unknown>): void {
+export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: Transferable[]) => Promise<unknown>): void {
   Object.defineProperty(globalThis, Symbol.for(SAMPLE), { value: sample });
   disableDefaultHangGuard();
   exemptWith((slow) => pulse.paused(slow));
   parentPort?.on('message', ({ task, buffer }: { task: T; buffer: SharedArrayBuffer }) => {
     pulse ??= new Heartbeat(buffer);
     world = undefined;
-    const transfer: TransferListItem[] = [];
+    const transfer: Transferable[] = [];
     work(task, pulse, transfer)
       .finally(countTask)
       .then((result) => parentPort?.postMessage({ result }, transfer))

@@ -268,7 +268,7 @@ async function bundleOf(
       platform: 'neutral',
       conditions: ['node', 'module-sync'],
       mainFields: ['module', 'main'],
-      target: 'node20',
+      target: 'node26',
       logLevel: 'silent',
       // The source map lets errors point to the line in the user's file.
       sourcemap: 'inline',

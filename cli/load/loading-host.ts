@@ -23,7 +23,7 @@ export async function withSimulatedHost<T>(evaluate: () => Promise<T>, dropped: 
     // A timer that the file has set keeps this context.
     load.host = undefined;
     restore();
-    // Before Node 24, every new promise of the thread would visit it.
+    // With `--no-async-context-frame`, every new promise of the thread would visit it.
     if (--loading === 0) loads.disable();
   }
 }

@@ -133,7 +133,7 @@ function testSetup(folder: string, asked?: Runner): Omit<CodePlan, 'test'> & { r
   const hasCompiler = nearestWith(folder, 'tsconfig.json') !== undefined;
   const folders = [folder, home ?? folder];
   const jest = runner === 'jest' ? jestSetup({ folders, settings: known.jest, packages, hasCompiler }) : undefined;
-  const typed = jest?.typed ?? (runner === 'vitest' || NODE_READS_TYPES);
+  const typed = jest?.typed ?? true;
   return { runner, typed, jest, hasCompiler, isModule: known.type === 'module' };
 }
 
@@ -168,9 +168,6 @@ function isInstalled(folder: string, name: string): boolean {
 
 const SCRIPTS: Readonly<Record<Runner, string>> = { node: 'node --test', vitest: 'vitest run', jest: 'jest' };
 
-/** Node 22.18 and later run TypeScript natively. */
-const NODE_READS_TYPES = Boolean((process.features as { readonly typescript?: unknown }).typescript);
-
 /** Returns the file names of the design and the test, with extensions that select the right module format. */
 function namesFor(
   stem: string,
@@ -184,9 +181,16 @@ function namesFor(
   return [`${stem}.orrery.${extension}`, `${stem}.test.${ofTest}`];
 }
 
+/** fast-check 5 is only an ES module, which Jest cannot load by default. */
+const FAST_CHECK: Readonly<Record<Runner, string>> = {
+  node: 'fast-check@5',
+  vitest: 'fast-check@5',
+  jest: 'fast-check@4',
+};
+
 /** Returns the npm specifiers of the packages that the test needs, by package name. */
 const testDependencies = ({ starter, runner, typed, jest }: CodePlan): Readonly<Record<string, string>> => ({
-  ...(starter !== 'actor' || jest?.typed === false ? {} : { 'fast-check': 'fast-check@4' }),
+  ...(starter !== 'actor' || jest?.typed === false ? {} : { 'fast-check': FAST_CHECK[runner] }),
   ...(runner === 'node' ? {} : { [runner]: runner }),
   ...(jest?.typed === true && !jest.hasGlobals ? { '@jest/globals': '@jest/globals' } : {}),
   ...(runner === 'node' && typed ? { '@types/node': '@types/node' } : {}),

@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: lts/*
+          node-version: 26
       - run: npm ci
       # Exit codes 1 and 3 report findings and must not fail the shard.
       - run: |
@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: lts/*
+          node-version: 26
       - run: npm ci
       - uses: actions/download-artifact@v5
         with:

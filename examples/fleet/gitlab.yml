@@ -1,7 +1,7 @@
 # .gitlab-ci.yml for a scheduled pipeline: a search in 16 shards, merged into one report.
 stages: [search, merge]
 default:
-  image: node:lts
+  image: node:26
   before_script:
     - npm ci
 search:

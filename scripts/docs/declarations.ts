@@ -88,7 +88,7 @@ export function findDeclaration(file: SourceFile, name: string): Declaration | u
       if (item.type === 'ImportSpecifier' && item.local.name === name)
         return findDeclaration(imported(file, from), nameOf(item.imported));
       if (item.type === 'ExportSpecifier' && nameOf(item.exported) === name)
-        return findDeclaration(imported(file, from), item.local.name);
+        return findDeclaration(imported(file, from), nameOf(item.local));
     }
   }
   return undefined;

@@ -29,9 +29,9 @@ export function optionsOf(file: SourceFile, node: Node): Option[] {
     case 'TSParenthesizedType':
       return optionsOf(file, node.typeAnnotation);
     case 'TSTypeReference':
-      return referencedOptions(file, nameOf(node.typeName), node.typeParameters?.params ?? []);
-    case 'TSExpressionWithTypeArguments':
-      return referencedOptions(file, nameOf(node.expression), node.typeParameters?.params ?? []);
+      return referencedOptions(file, nameOf(node.typeName), node.typeArguments?.params ?? []);
+    case 'TSInterfaceHeritage':
+      return referencedOptions(file, nameOf(node.expression), node.typeArguments?.params ?? []);
     case 'TSPropertySignature':
     case 'TSMethodSignature': {
       const declared = node.type === 'TSPropertySignature' ? node.typeAnnotation?.typeAnnotation : undefined;
@@ -89,7 +89,7 @@ export function typePartsOf(node: Node | undefined): Node[] {
     case 'TSTypeReference':
       return [
         node,
-        ...(OPAQUE.includes(nameOf(node.typeName)) ? [] : (node.typeParameters?.params ?? [])).flatMap(typePartsOf),
+        ...(OPAQUE.includes(nameOf(node.typeName)) ? [] : (node.typeArguments?.params ?? [])).flatMap(typePartsOf),
       ];
     case 'TSTypeLiteral':
       return [node];

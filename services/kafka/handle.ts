@@ -160,7 +160,7 @@ export function handleOf(service: string, cluster: Cluster, replica: ReadReplica
       const text = (bytes: Buffer | null): string | null => bytes?.toString(encoding) ?? null;
       return read(name, `${service}.records: topic`).flatMap(({ index: partition, start, batches }) =>
         batches
-          .flatMap((batch) => recordsOf(batch) ?? unreadable(name, batch))
+          .flatMap((batch) => recordsOf(batch) ?? unreadable(name))
           .filter(({ offset }) => offset >= start)
           .map(({ offset, timestamp, key, value, headers }) => ({
             partition,
@@ -197,6 +197,6 @@ export function handleOf(service: string, cluster: Cluster, replica: ReadReplica
   };
 }
 
-function unreadable(topic: string, { codec }: Batch): never {
-  throw new StateUnavailable(`the records of ${topic} are compressed with ${codec}, which needs Node 22.15 or later`);
+function unreadable(topic: string): never {
+  throw new StateUnavailable(`the records of ${topic} have an unknown compression codec`);
 }

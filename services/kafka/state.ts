@@ -43,10 +43,7 @@ function isCommitted({ producers, highWatermark }: Log, batch: Batch): boolean {
 
 function changesIn(table: string, batch: Batch): Change[] {
   const records = recordsOf(batch);
-  if (records === undefined)
-    throw new UnrestorableState(
-      `the records of ${table} are compressed with ${batch.codec}, which needs Node 22.15 or later`,
-    );
+  if (records === undefined) throw new UnrestorableState(`the records of ${table} have an unknown compression codec`);
   return records.map(({ key, value, headers }) => ({
     table,
     after: {

@@ -21,7 +21,7 @@ export class AsyncContexts {
     this.root.runInAsyncScope(turn, self, callback);
   }
 
-  /** Called before a node sets a store. Before Node 24, `enterWith` changes the resource that is running. */
+  /** Called before a node sets a store. With `--no-async-context-frame`, `enterWith` changes the resource that is running. */
   uses(storage: AsyncLocalStorage<unknown>): void {
     this.root = undefined;
     if (!this.used.has(storage)) this.used.set(storage, Reflect.get(storage, 'enabled') !== false);
@@ -35,7 +35,7 @@ export class AsyncContexts {
     return (callback) => parent.runInAsyncScope(() => new AsyncResource('orrery').runInAsyncScope(callback));
   }
 
-  /** Before Node 24, every new promise visits each enabled instance, so a search would become quadratic. */
+  /** With `--no-async-context-frame`, every new promise visits each enabled instance, so a search would become quadratic. */
   end(): void {
     for (const [storage, wasEnabled] of this.used) if (!wasEnabled) storage.disable();
   }

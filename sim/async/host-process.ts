@@ -24,7 +24,7 @@ export function realProcess(): Process {
   if (found !== undefined) return found;
   requireNode('async nodes');
   if (globalThis.process?.getBuiltinModule === undefined)
-    throw new ConfigError('asyncNodes', 'another runtime', 'Node 20.19 or later, which can run promise jobs on demand');
+    throw new ConfigError('asyncNodes', 'another runtime', 'Node, which can run promise jobs on demand');
   return (found = mainProcess() as Process);
 }
 

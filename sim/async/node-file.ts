@@ -96,7 +96,7 @@ function bundle(file: string, origin: FileOrigin, missing: readonly string[] = [
       metafile: true,
       format: 'cjs',
       ...(isBrowser ? FOR_BROWSER : FOR_NODE),
-      target: 'node20',
+      target: 'node26',
       // Evaluated code has no loader for `import()`, so that becomes a promise of `require`.
       supported: { 'dynamic-import': false },
       external: ['orrery', ...missing],

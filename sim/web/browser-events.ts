@@ -1,4 +1,4 @@
-/** The event classes of a browser that Node 20 lacks, its handler properties, and its reports of uncaught errors. */
+/** The event classes of a browser, its handler properties, and its reports of uncaught errors. */
 import { unhandled } from '../async/errors.ts';
 import type { NodeLoop } from '../async/node-loop.ts';
 import { ConfigError } from '../base/errors.ts';

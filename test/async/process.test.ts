@@ -162,6 +162,6 @@ test('a store follows awaits, timers, calls and the handlers that were registere
       (await connect('a')).on('message', () => setTimeout(say, 1, 'timer')).send(1);
     });
   expect(await notesOf(main, { ids: ['a', 'b'] })).toEqual(['a handler a', 'a handler a', 'a message a', 'b timer b']);
-  // Before Node 24, each promise would visit the instance for as long as it is enabled.
+  // With `--no-async-context-frame`, each promise would visit the instance for as long as it is enabled.
   expect(storage.enabled).toBeFalsy();
 });

@@ -14,13 +14,13 @@ const PACKAGES = [
   '@babel/plugin-transform-modules-commonjs@7',
   '@babel/preset-typescript@7',
   '@types/jest@30',
-  '@types/node@20',
+  '@types/node@26',
   '@yarnpkg/cli-dist@4',
   'fast-check@4',
   'jest@30',
   'ts-jest@29',
   'typescript@5',
-  'vitest@3',
+  'vitest@5',
 ];
 const ENTRY_POINTS = Object.entries(JSON.parse(readFileSync('package.json', 'utf8')).exports)
   .filter(([, target]) => typeof target === 'object')

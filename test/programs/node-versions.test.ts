@@ -7,7 +7,6 @@ import perfHooks from 'node:perf_hooks';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
-import { NODE_MAJOR } from '../../programs/node/realm/versions.ts';
 import { wordList } from '../../sim/base/word-list.ts';
 import { ORRERY } from '../support/command.ts';
 import { KNOWN } from './node-versions/known-members.ts';
@@ -69,12 +68,12 @@ test('an absolute path keeps bytes that are not UTF-8', async () => {
   expect(lines()).toEqual(['e9']);
 });
 
-test('UDP sockets share a port with reusePort, which Node 20 ignores', async () => {
+test('UDP sockets share a port with reusePort', async () => {
   const { lines } = await runCode(`
     import { createSocket } from 'node:dgram';
     for (const reusePort of [true, true, false])
       createSocket({ type: 'udp4', reusePort }).on('error', ({ code }) => console.log(code)).bind(5000, () => console.log('bound'));`);
-  expect(lines()).toEqual(['bound', NODE_MAJOR > 20 ? 'bound' : 'EADDRINUSE', 'EADDRINUSE']);
+  expect(lines()).toEqual(['bound', 'bound', 'EADDRINUSE']);
 });
 
 test('native libraries are rejected', async () => {

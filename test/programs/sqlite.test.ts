@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { NODE_MAJOR } from '../../programs/node/realm/versions.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 import { damagedAmong, startsOfLedger } from './sqlite/ledger.ts';
 
@@ -11,9 +10,7 @@ const API = [
   'insert [[1,1],[1,2]]',
   'unique ERR_SQLITE_ERROR 2067 UNIQUE constraint failed: items.name',
   "unknown ERR_INVALID_STATE - Unknown named parameter 'other'",
-  NODE_MAJOR < 26
-    ? 'boolean ERR_INVALID_ARG_TYPE - Provided value cannot be bound to SQLite parameter 1.'
-    : 'boolean {"?":1}',
+  'boolean {"?":1}',
   'syntax ERR_SQLITE_ERROR 1 near "SELEC": syntax error',
   'rows [{"id":1,"name":"tea","price":2.5},{"id":2,"name":"caf\u00e9\u{1F375}","price":null}]',
   'blob [0,255]',

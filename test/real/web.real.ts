@@ -38,10 +38,7 @@ async function observeAll(names: string[], WebSocket: unknown): Promise<Observat
   return observations;
 }
 
-// The events of Node's WebSocket have changed between versions.
-const isRecent = Number.parseInt(process.versions.node) >= 26;
-
-realTest("Node's fetch and WebSocket behave as recorded", { 'Node 26': isRecent }, async () => {
+realTest("Node's fetch and WebSocket behave as recorded", {}, async () => {
   const observations = await observeAll(Object.keys(WEB_CASES), WebSocket);
   expectRecorded('web', `Node ${process.versions.node} with ws 8.23.4 as the server`, observations);
 });

@@ -17,14 +17,12 @@ function resolveSource(name, parentURL) {
   return existsSync(url) ? { url: url.href, shortCircuit: true } : undefined;
 }
 
-/** `next` returns a promise if the hooks are registered as asynchronous. */
 export function resolve(name, context, next) {
   if (name === '@jest/globals') return { url: GLOBALS, shortCircuit: true };
   const found = resolveSource(name, context.parentURL) ?? next(name, context);
   // The imports of a duplicated module are duplicated too.
   if (!context.parentURL?.endsWith(SECOND)) return found;
-  const duplicate = (one) => (/^file:[^?]*$/.test(one.url) ? { ...one, url: one.url + SECOND } : one);
-  return found instanceof Promise ? found.then(duplicate) : duplicate(found);
+  return /^file:[^?]*$/.test(found.url) ? { ...found, url: found.url + SECOND } : found;
 }
 
 /** Compiles a file, or reads the result from a cache that is keyed by its content and the compiler's options. */
@@ -33,7 +31,7 @@ function compile(path) {
   const options = {
     loader: 'ts',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     // As tsconfig.json: assigned fields make objects of derived classes twice as fast to build as defined ones.
     tsconfigRaw: { compilerOptions: { useDefineForClassFields: false } },
     sourcefile: basename(path),

@@ -1,5 +1,5 @@
-/** Installs the hooks in this thread. Node 26 deprecates asynchronous hooks, and Node 20 has no others. */
-import module from 'node:module';
+/** Installs the hooks in this thread. */
+import { registerHooks } from 'node:module';
+import * as hooks from './hooks.mjs';
 
-if (Number.parseInt(process.versions.node, 10) >= 26) module.registerHooks(await import('./hooks.mjs'));
-else module.register('./hooks.mjs', import.meta.url);
+registerHooks(hooks);

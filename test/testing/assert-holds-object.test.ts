@@ -127,6 +127,19 @@ test.each([
   }
 });
 
+test.each([
+  ['a scenario object', () => assertHolds(keeping(1), quick)],
+  ['a file', () => assertHolds('examples/own-suite/store.ts', quick)],
+])('rejects an older version of Node for %s', (_, act) => {
+  const real = Object.getOwnPropertyDescriptor(process.versions, 'node');
+  Object.defineProperty(process.versions, 'node', { value: '24.9.0' });
+  try {
+    expect(act).toThrow(expect.objectContaining({ constructor: ConfigError, field: 'runtime', value: 'Node 24.9.0' }));
+  } finally {
+    Object.defineProperty(process.versions, 'node', real);
+  }
+});
+
 test.each([{ jobs: 2 }, { scenario: 'other' }])('rejects %j, which cannot apply', (options) => {
   expect(() => assertHolds(keeping(1), options)).toThrow(
     expect.objectContaining({ constructor: ConfigError, field: `assertHolds.${Object.keys(options)[0]}` }),

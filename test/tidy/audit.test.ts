@@ -8,7 +8,7 @@ const reportOn = (folder, via = [ADVISORY]) =>
   JSON.stringify({ auditReportVersion: 2, vulnerabilities: { some: { nodes: [`node_modules/${folder}`], via } } });
 
 test.each([
-  ['a package in the engine', 1, reportOn('yargs-parser')],
+  ['a package in the engine', 1, reportOn('immer')],
   ['a package in the workbench', 1, reportOn('@codemirror/view')],
   ['a runtime dependency', 1, reportOn('esbuild')],
   ['a development tool', 0, reportOn('jest')],

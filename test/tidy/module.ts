@@ -109,14 +109,10 @@ function staticImports(path: string, statement: AstNode): Import[] {
 }
 
 function collectNestedImports(path: string, node: AstNode, found: Import[]): void {
-  if (node.type === 'CallExpression' && (node['callee'] as AstNode).type === 'Import') {
-    const [source] = node['arguments'] as AstNode[];
-    if (source?.type === 'StringLiteral') {
-      found.push(importOf(path, node, source, { typeOnly: false, lazy: true, names: ['*'] }));
-    }
-  }
-  if (node.type === 'TSImportType' && isNode(node['argument'])) {
-    found.push(importOf(path, node, node['argument'], { typeOnly: true, lazy: false, names: ['*'] }));
+  const source = node['source'];
+  if (['ImportExpression', 'TSImportType'].includes(node.type) && isNode(source) && source.type === 'StringLiteral') {
+    const typeOnly = node.type === 'TSImportType';
+    found.push(importOf(path, node, source, { typeOnly, lazy: !typeOnly, names: ['*'] }));
   }
   for (const child of childrenOf(node)) collectNestedImports(path, child, found);
 }

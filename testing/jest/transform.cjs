@@ -7,7 +7,7 @@ module.exports = {
       loader: 'ts',
       format: supportsStaticESM ? 'esm' : 'cjs',
       supported: { 'dynamic-import': supportsStaticESM },
-      target: 'node20',
+      target: 'node26',
       sourcefile,
       sourcemap: true,
     }),

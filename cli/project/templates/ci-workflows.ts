@@ -79,7 +79,7 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: lts/*
+          node-version: 26
           package-manager-cache: false
 ${commands.map((command) => `      - run: ${quoted(command)}`).join('\n')}${search ? githubSearch(search) : ''}
       # ${reportHint(search)}
@@ -92,7 +92,7 @@ ${commands.map((command) => `      - run: ${quoted(command)}`).join('\n')}${sear
 `;
 
 export const gitlabWorkflow = ({ commands, folder, search }: Steps): string => `scenarios:
-  image: node:lts${search ? GITLAB_RULES : ''}
+  image: node:26${search ? GITLAB_RULES : ''}
   script:
 ${[...(folder === '' ? [] : [`cd ${shellQuoted(folder.replace(/^-/, './-'))}`]), ...commands, ...(search ? gitlabSearch(search) : [])].map((command) => `    - ${quoted(command)}`).join('\n')}
   artifacts:

@@ -27,10 +27,10 @@ export class HttpAgents {
 
 /** Each instance has its own agent, which does not keep a connection that has fallen back to another instance. */
 function agentOf(client: typeof Http, options: object, route: Route | undefined): Http.Agent {
-  const agent = new client.Agent(options) as Http.Agent & { keepSocketAlive(socket: Socket): boolean };
+  const agent = new client.Agent(options);
   if (route !== undefined) {
     const keep = agent.keepSocketAlive.bind(agent);
-    agent.keepSocketAlive = (socket: Socket) => socket.remoteAddress === route.address && keep(socket);
+    agent.keepSocketAlive = (socket) => (socket as Socket).remoteAddress === route.address && keep(socket);
   }
   return agent;
 }

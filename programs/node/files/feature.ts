@@ -85,7 +85,7 @@ const blobOpener =
     if (bytes instanceof Errno)
       throw Object.assign(new TypeError('Unable to open file as blob'), { code: 'ERR_INVALID_ARG_VALUE' });
     const { Blob } = thread.library('buffer') as unknown as typeof buffer;
-    return new Blob([bytes], { type });
+    return new Blob([bytes as Buffer<ArrayBuffer>], { type });
   };
 
 type Validators = Readonly<Record<string, (...given: unknown[]) => unknown>>;

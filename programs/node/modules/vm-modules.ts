@@ -15,7 +15,7 @@ interface Wrap {
   readonly hasAsyncGraph?: boolean;
   isGraphAsync?(): boolean;
   getModuleRequests(): readonly ModuleRequest[];
-  link(...parts: readonly unknown[]): void;
+  link(parts: readonly Wrap[]): void;
   instantiate(): void;
   evaluateSync(file: string, parent: undefined): void;
 }
@@ -95,34 +95,10 @@ export function requestsOf(module: VmModule): readonly ModuleRequest[] {
   return requests.get(module) as readonly ModuleRequest[];
 }
 
-const LINKS_BY_NAME = process.versions.node.startsWith('20.');
-
-let nothing: VmModule | undefined;
-
 /** Instantiates `root`. `graph` has the dependencies of each module that has not been instantiated, in request order. */
 export function instantiate(root: VmModule, graph: ReadonlyMap<VmModule, readonly VmModule[]>): void {
-  const link = (module: VmModule, parts: readonly VmModule[]): void => {
-    if (!(module instanceof SourceTextModule)) return;
-    const wraps = parts.map(wrapOf);
-    if (LINKS_BY_NAME)
-      wrapOf(module).link(
-        requestsOf(module).map(({ specifier }) => specifier),
-        wraps,
-      );
-    else wrapOf(module).link(wraps);
-  };
-  for (const [module, parts] of graph) link(module, parts);
-  try {
-    if (root.status === 'unlinked') wrapOf(root).instantiate();
-  } finally {
-    // Node 20 keeps native references to linked modules, which would keep their machine from being garbage-collected.
-    if (LINKS_BY_NAME)
-      for (const [module, parts] of graph)
-        link(
-          module,
-          parts.map(() => (nothing ??= new SourceTextModule('', {}))),
-        );
-  }
+  for (const [module, parts] of graph) if (module instanceof SourceTextModule) wrapOf(module).link(parts.map(wrapOf));
+  if (root.status === 'unlinked') wrapOf(root).instantiate();
 }
 
 export const hasTopLevelAwait = (module: VmModule): boolean =>

@@ -206,7 +206,7 @@ function outputOptions(
 ): Options {
   const module = Number(given['module']);
   const followsNode = module >= Number(ModuleKind['Node16']) && module <= Number(ModuleKind['NodeNext']);
-  // Node 20 lacks newer syntax, such as decorators and `using`.
+  // With a later target, TypeScript would leave decorators, which Node lacks.
   const newest = ScriptTarget['ES2022'] ?? Number(ScriptTarget['ES2020']);
   const target = Math.min(Number(given['target'] ?? (followsNode ? newest : ScriptTarget['ES2020'])), newest);
   if (!isModule) return { target, module: followsNode ? module : ModuleKind['CommonJS'] };

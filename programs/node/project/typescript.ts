@@ -91,7 +91,7 @@ function withEsbuild({ text, file, isModule, wantsMap }: Compilation, config: Ts
       format: isModule ? 'esm' : 'cjs',
       // This platform annotates CommonJS output with its export names, so that ES modules can import them.
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       keepNames: config?.options.experimentalDecorators === true,
       sourcefile: file,
       sourcemap: wantsMap === true,

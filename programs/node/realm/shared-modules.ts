@@ -29,7 +29,9 @@ function redirectProcess(): void {
     let read = was.get ?? ((): unknown => was.value);
     Object.defineProperty(host, name, {
       get: () => own()?.[name] ?? read.call(host),
-      set: (value: unknown) => void (read = () => value),
+      set(value: unknown) {
+        read = () => value;
+      },
     });
   }
   // A shared module reports each of these once per host process, so only the first run would see it.

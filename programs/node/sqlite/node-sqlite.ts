@@ -1,7 +1,6 @@
 /** Implements `node:sqlite`, whose real version is native and writes to the host's disk. */
 import { isAnyArrayBuffer } from 'node:util/types';
 import { fileURLToPath } from '../../os/base/file-urls.ts';
-import { NODE_MAJOR } from '../realm/versions.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { descriptionOf, OPEN } from './codes.ts';
 import { Connection, expandedSql, openFlags, Statement, type FunctionOptions } from './connection.ts';
@@ -58,9 +57,8 @@ function fromValue(value: Value, asBigInt = false): unknown {
 const withoutPrototype = (entries: readonly (readonly [string, unknown])[]): object =>
   Object.setPrototypeOf(Object.fromEntries(entries), null) as object;
 
-/** Converts the types that only newer versions of Node can bind. */
+/** Converts the types that Node can bind, but SQLite lacks. */
 function toParameter(value: unknown): unknown {
-  if (NODE_MAJOR < 26) return value;
   if (typeof value === 'boolean') return BigInt(value);
   return isAnyArrayBuffer(value) ? new Uint8Array(value) : (value ?? null);
 }
@@ -106,7 +104,7 @@ class StatementSync {
   #isClosed = false;
 
   static {
-    const newer = {
+    Object.assign(this.prototype, {
       close(this: StatementSync): void {
         this.#assertLive();
         this.#close();
@@ -116,8 +114,7 @@ class StatementSync {
       },
       stat: refuseCounters,
       resetStats: refuseCounters,
-    };
-    if (NODE_MAJOR >= 26) Object.assign(this.prototype, newer);
+    });
   }
 
   constructor(connection: Connection, sql: string, options: StatementOptions) {

@@ -55,9 +55,7 @@ export const threadsFeature = (thread: Thread): Feature => ({
     viewOf(thread).atomics = atomicsOf(thread);
     for (const name of ['MessageChannel', 'MessagePort', 'BroadcastChannel'])
       lazyGlobal(thread, name, () => thread.library(IO)[name]);
-    // Node 20 has its own class, and later versions use undici's.
-    const messageEventOf = (id: string): unknown => thread.library(id)['MessageEvent'];
-    lazyGlobal(thread, 'MessageEvent', () => messageEventOf(IO) ?? messageEventOf('internal/deps/undici/undici'));
+    lazyGlobal(thread, 'MessageEvent', () => thread.library('internal/deps/undici/undici')['MessageEvent']);
     thread.globals['structuredClone'] = structuredCloneOf(thread);
   },
 });

@@ -3,7 +3,7 @@
  * shown to a program have forward slashes everywhere.
  */
 import * as fs from 'node:fs';
-import nodePath, { type PlatformPath } from 'node:path';
+import nodePath from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /** The calls that read a disk. They may throw if a path does not exist. */
@@ -22,10 +22,10 @@ export function ifReadable<T>(read: () => T): T | undefined {
 }
 
 export class HostPaths {
-  readonly path: PlatformPath;
+  readonly path: typeof nodePath;
   private readonly disk: Disk;
 
-  constructor(path: PlatformPath, disk: Disk) {
+  constructor(path: typeof nodePath, disk: Disk) {
     this.path = path;
     this.disk = disk;
   }

@@ -171,9 +171,6 @@ function firstRecordFrom(
   const fits = ({ offset, timestamp }: typeof first): boolean => timestamp >= least && offset >= start;
   if (fits(first)) return first;
   const records = recordsOf(batch);
-  if (records === undefined)
-    call.gap(
-      `a timestamp cannot be found inside a batch that is compressed with ${batch.codec}. Use Node 22.15 or later`,
-    );
+  if (records === undefined) call.gap(`a timestamp cannot be found inside a batch with an unknown compression codec`);
   return records?.find(fits);
 }

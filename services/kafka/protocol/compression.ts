@@ -89,15 +89,14 @@ function lz4(body: Buffer): Buffer {
 }
 
 /**
- * Returns undefined for an unknown codec, and for zstd before Node 22.15.
+ * Returns undefined for an unknown codec.
  * @throws MalformedMessage
  */
 export function decompress(codec: string | undefined, body: Buffer): Buffer | undefined {
   if (codec === 'none') return body;
   if (codec === 'snappy') return snappy(body);
   if (codec === 'lz4') return lz4(body);
-  const { zstdDecompressSync } = zlib as { zstdDecompressSync?: typeof zlib.gunzipSync };
-  const native = codec === 'gzip' ? zlib.gunzipSync : codec === 'zstd' ? zstdDecompressSync : undefined;
+  const native = codec === 'gzip' ? zlib.gunzipSync : codec === 'zstd' ? zlib.zstdDecompressSync : undefined;
   try {
     return asHost(() => native?.(body, { maxOutputLength: MAX_FRAME }));
   } catch {

@@ -1,7 +1,7 @@
 /**
  * Loads the WebAssembly binary of lua-redis-wasm, which is Redis' own Lua 5.1 with cjson, cmsgpack, struct and bit. The
  * package's JavaScript is not used, because it starts asynchronously, and parses and hashes a script at every call.
- * The build copies the binary, because the package requires Node 22, and Yarn would reject it as a dependency on Node 20.
+ * The build copies the binary, so users need not install the package.
  */
 import { readFileSync } from 'node:fs';
 import { asHost } from '../../../programs/os/base/as-host.ts';

@@ -5,7 +5,7 @@
  * a run. A library may therefore keep a reference to it.
  */
 import { valueAt } from '../../base/collections.ts';
-import { rejectBun } from '../../base/runtime.ts';
+import { checkRuntime } from '../../base/runtime.ts';
 import { standIns } from '../../base/stand-ins.ts';
 import type { DroppedCallbacks } from '../guards/dropped-callbacks.ts';
 import { watchCallbacks, type AsyncHooks, type PromiseHooks } from './callbacks.ts';
@@ -284,7 +284,7 @@ function watchActiveCallbacks(): Undo | undefined {
 
 /** Redirects the host's functions to `host` until the returned function is called. */
 export function interceptHost(host: SimulatedHost): () => void {
-  rejectBun();
+  checkRuntime();
   const outer = active;
   const FakeDate = globals['Date'] as new () => { getTime(): number };
   if (isFake(FakeDate)) host.fakeEpochMs = outer?.fakeEpochMs ?? new FakeDate().getTime();
