@@ -7,7 +7,7 @@ import { OperationWithheld } from '../world/operation-limits.ts';
 import { removedOperation } from './errors.ts';
 import { hangsOf, type Hangs } from './hangs.ts';
 import type { NodeLoop } from './node-loop.ts';
-import { copyMessage, isPromise } from './payloads.ts';
+import { copyObserved, isPromise } from './payloads.ts';
 import { NEVER_SETTLES } from './storage.ts';
 
 const FIELDS: OptionFields<Invocation> = {
@@ -70,7 +70,11 @@ export class Operations {
     while (busySessions.has(session)) session++;
     let id: number;
     try {
-      id = node.world.invoke(node, copyMessage(loop, invocation), session === 1 ? undefined : String(session));
+      id = node.world.invoke(
+        node,
+        copyObserved(loop, invocation, 'input'),
+        session === 1 ? undefined : String(session),
+      );
     } catch (error) {
       // The shrinker has removed the operation, so its client stops here.
       if (error instanceof OperationWithheld) return NEVER_SETTLES();
@@ -81,7 +85,8 @@ export class Operations {
     const hadNoEffect = loop.web?.watchEffects();
     try {
       const output = await (invocation.longPoll ? work() : hangs.begin(node, id, work));
-      if (loop.admits('completes', output)) node.world.complete(node, id, 'ok', copyMessage(loop, output), undefined);
+      if (loop.admits('completes', output))
+        node.world.complete(node, id, 'ok', copyObserved(loop, output, 'output'), undefined);
       return output;
     } catch (error) {
       const isDefinite = error instanceof CallError ? error.definite : loop.effects === effects && hadNoEffect?.(error);

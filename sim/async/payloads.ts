@@ -1,7 +1,7 @@
 /** Copies the data that leaves a node's memory, and finds the parts that no network or disk could carry. */
-import { builtInTypeOf } from '../base/built-in.ts';
+import { builtInTypeOf, hasJson } from '../base/built-in.ts';
 import { isObject } from '../base/objects.ts';
-import { isInstance } from '../world/guards/user-objects.ts';
+import { hasPrivateFields, isInstance } from '../world/guards/user-objects.ts';
 import type { NodeLoop } from './node-loop.ts';
 
 export const isPromise = (value: unknown): boolean => isObject(value) && builtInTypeOf(value) === 'Promise';
@@ -11,6 +11,24 @@ const publicFieldsOf = (instance: object): object => ({ ...instance });
 /** Returns the copy of a value for the engine. As with `structuredClone`, a class instance becomes plain data. */
 export const copyMessage = <T>({ node }: NodeLoop, value: T): T =>
   typeof value === 'object' ? node.world.guards.copier.copy(value, publicFieldsOf) : value;
+
+/**
+ * Returns the copy of an operation's input or output. Checks compare these, so an instance with private fields becomes its
+ * `toJSON()`. Without one, it gets a warning in an input. An output may be anything that a call happens to return.
+ */
+export function copyObserved<T>(loop: NodeLoop, value: T, part: 'input' | 'output'): T {
+  if (typeof value !== 'object') return value;
+  return loop.node.world.guards.copier.copy(value, (instance) => {
+    if (!hasPrivateFields(instance)) return publicFieldsOf(instance);
+    const json = hasJson(instance) ? instance.toJSON() : instance;
+    if (json !== instance) return json;
+    if (part === 'input') {
+      const text = `checks cannot compare the private fields of a ${instance.constructor.name} in an operation: give it a toJSON(), or use plain data`;
+      loop.warn('private fields in an operation', text, loop.site());
+    }
+    return publicFieldsOf(instance);
+  });
+}
 
 interface Field {
   /** The way from the whole value, such as `.jobs[0]`. */

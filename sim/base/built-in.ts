@@ -3,7 +3,7 @@
 /** Returns `Date`, `RegExp` and so on. Unlike `instanceof`, it also works for the objects of another realm, as in Jest. */
 export const builtInTypeOf = (value: object): string => Object.prototype.toString.call(value).slice(8, -1);
 
-/** Copies binary data, a date or a regular expression. Returns undefined for any other object. */
+/** Copies binary data, a date, a Temporal value or a regular expression. Returns undefined for any other object. */
 export function copyBuiltIn(value: object): object | undefined {
   if (ArrayBuffer.isView(value)) {
     // The `slice` of a Buffer returns a view of the same memory.
@@ -12,5 +12,10 @@ export function copyBuiltIn(value: object): object | undefined {
   }
   const type = builtInTypeOf(value);
   if (type === 'ArrayBuffer' || type === 'SharedArrayBuffer') return (value as ArrayBuffer).slice(0);
+  if (type.startsWith('Temporal.'))
+    return (value.constructor as unknown as { from(value: object): object }).from(value);
   return type === 'Date' || type === 'RegExp' ? Reflect.construct(value.constructor, [value]) : undefined;
 }
+
+export const hasJson = (value: object): value is { toJSON(): unknown } =>
+  typeof Reflect.get(value, 'toJSON') === 'function';

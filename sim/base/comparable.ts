@@ -2,7 +2,7 @@
  * The equality by which checks compare users' values. Digests need the insertion order of Sets and Maps, so canonical
  * JSON keeps it. A check must ignore it, because correct replicas receive the same updates in different orders.
  */
-import { builtInTypeOf } from './built-in.ts';
+import { builtInTypeOf, hasJson } from './built-in.ts';
 import { canonicalJson, isOpaque } from './json.ts';
 import { truncate } from './text.ts';
 
@@ -30,7 +30,8 @@ function normalised(value: unknown, isExact: boolean): unknown {
   }
   if (isOpaque(value)) return copy(value.snapshot());
   const type = builtInTypeOf(value);
-  if (type === 'Date') return { [type]: (value as { toJSON(): string | null }).toJSON() };
+  // A Date, a Temporal value, a URL or an instance with only private fields.
+  if (hasJson(value) && (type === 'Date' || Object.keys(value).length === 0)) return { [type]: copy(value.toJSON()) };
   if (type === 'RegExp') return { RegExp: String(value) };
   if (type === 'ArrayBuffer') return { ArrayBuffer: new Uint8Array(value as ArrayBuffer) };
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, copy(field)]));

@@ -1,4 +1,4 @@
-import crypto, { randomBytes, randomUUID } from 'node:crypto';
+import crypto, { randomBytes, randomUUID, randomUUIDv7 } from 'node:crypto';
 import os from 'node:os';
 import { describe, expect, test } from '@jest/globals';
 import { always, clockStep, crash, finalState, run } from '../../sim/index.ts';
@@ -78,6 +78,7 @@ test.each([
 test.each([
   ['Math.random', () => Math.random()],
   ['randomUUID', () => randomUUID()],
+  ['randomUUIDv7', () => randomUUIDv7()],
   ['randomBytes', () => randomBytes(8).toString('hex')],
   ['randomInt', () => crypto.randomInt(2 ** 40)],
   ['randomFillSync', () => crypto.randomFillSync(new Uint32Array(3), 1, 2).join()],

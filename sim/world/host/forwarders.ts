@@ -20,7 +20,7 @@ export const ORIGINAL: unique symbol = Symbol.for('orrery.original');
 const FORWARDERS = Symbol.for('orrery.forwarders');
 
 const TIMERS = ['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate'];
-const RANDOM = ['randomUUID', 'randomBytes', 'randomInt', 'randomFill', 'randomFillSync'];
+const RANDOM = ['randomUUID', 'randomUUIDv7', 'randomBytes', 'randomInt', 'randomFill', 'randomFillSync'];
 const JOBS = ['pbkdf2', 'scrypt', 'hkdf', 'sign', 'verify', 'generateKey', 'generateKeyPair'];
 
 /** The functions by the path of their owner. The methods of a function come before the function itself. */

@@ -51,11 +51,17 @@ const unlessAsync = (name: 'randomBytes' | 'randomFill' | 'randomInt', call: Sub
     return original(...args);
   });
 
-const randomUUID = seeded('crypto.randomUUID', ({ random }) =>
-  'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (digit) =>
-    (digit === 'x' ? random.uint32() % 16 : 8 + (random.uint32() % 4)).toString(16),
-  ),
-);
+/** Replaces each `x` with a random digit, and `y` with one that has the bits of the variant. */
+const uuidOf = (random: RandomStream, pattern: string): string =>
+  pattern.replace(/[xy]/g, (digit) => (digit === 'x' ? random.uint32() % 16 : 8 + (random.uint32() % 4)).toString(16));
+
+const randomUUID = seeded('crypto.randomUUID', ({ random }) => uuidOf(random, 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'));
+
+/** It starts with the wall clock's milliseconds. */
+const randomUUIDv7 = seeded('crypto.randomUUIDv7', ({ random, unixMs }) => {
+  const time = Math.floor(unixMs).toString(16).padStart(12, '0');
+  return uuidOf(random, `${time.slice(0, 8)}-${time.slice(8)}-7xxx-yxxx-xxxxxxxxxxxx`);
+});
 
 /** Returns a number with 52 random bits, as V8 does. */
 const fraction: Substitute = (host) =>
@@ -80,6 +86,7 @@ export const RANDOMNESS: readonly Owner[] = [
     path: ['node:crypto'],
     replacements: {
       randomUUID,
+      randomUUIDv7,
       generateKeySync: unseeded('generateKeySync'),
       generateKeyPairSync: unseeded('generateKeyPairSync'),
       generatePrimeSync: unseeded('generatePrimeSync'),
