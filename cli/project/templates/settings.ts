@@ -45,7 +45,7 @@ export const compilerText = (runner: Runner): string =>
   json({
     compilerOptions: {
       target: 'ES2023',
-      lib: ['ES2023'],
+      lib: ['ESNext'],
       ...MODULE_OPTIONS[runner],
       strict: true,
       skipLibCheck: true,
