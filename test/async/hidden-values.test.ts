@@ -38,7 +38,8 @@ function history(valueOf, read) {
 }
 
 test.each(VALUES)('a stale read of %s is a violation, and a fresh one is not', async (_, valueOf) => {
-  const [stale, fresh] = [await history(valueOf, 1), await history(valueOf, 2)];
+  const stale = await history(valueOf, 1);
+  const fresh = await history(valueOf, 2);
   expect([stale.status, fresh.status, fresh.actorWarnings]).toEqual(['violated', 'held', undefined]);
 });
 
