@@ -12,15 +12,24 @@ const publicFieldsOf = (instance: object): object => ({ ...instance });
 export const copyMessage = <T>({ node }: NodeLoop, value: T): T =>
   typeof value === 'object' ? node.world.guards.copier.copy(value, publicFieldsOf) : value;
 
+/** Returns the instance if it has no `toJSON()` that works. An exception must not become the outcome of an operation. */
+function jsonOf(instance: object): unknown {
+  try {
+    return hasJson(instance) ? instance.toJSON() : instance;
+  } catch {
+    return instance;
+  }
+}
+
 /**
- * Returns the copy of an operation's input or output. Checks compare these, so an instance with private fields becomes its
- * `toJSON()`. Without one, it gets a warning in an input. An output may be anything that a call happens to return.
+ * Returns the copy of an operation's input or output. Checks compare these, so an instance with only private fields becomes
+ * its `toJSON()`. Without one, it gets a warning in an input. An output may be anything that a call happens to return.
  */
 export function copyObserved<T>(loop: NodeLoop, value: T, part: 'input' | 'output'): T {
   if (typeof value !== 'object') return value;
   return loop.node.world.guards.copier.copy(value, (instance) => {
-    if (!hasPrivateFields(instance)) return publicFieldsOf(instance);
-    const json = hasJson(instance) ? instance.toJSON() : instance;
+    if (Object.keys(instance).length > 0 || !hasPrivateFields(instance)) return publicFieldsOf(instance);
+    const json = jsonOf(instance);
     if (json !== instance) return json;
     if (part === 'input') {
       const text = `checks cannot compare the private fields of a ${instance.constructor.name} in an operation: give it a toJSON(), or use plain data`;

@@ -55,6 +55,21 @@ test('private fields that no check can see get a warning in an input, but not in
   expect([await warningsOf(new Secret(1)), await warningsOf(1)]).toEqual([['async-api'], undefined]);
 });
 
+test('an instance keeps its public fields, and a toJSON that throws does not fail the operation', async () => {
+  class Price extends Shown {
+    amount = 5;
+  }
+  class Broken extends Secret {
+    toJSON() {
+      throw new Error('not serialisable');
+    }
+  }
+  const main = ({ operation }) => operation({ f: 'pay', input: new Price(1) }, () => new Broken(1));
+  const { status, operations, actorWarnings } = await play(main);
+  expect([status, actorWarnings]).toEqual(['held', undefined]);
+  expect(operations).toMatchObject([{ input: { amount: 5 }, outcome: 'ok' }]);
+});
+
 test('storage and messages keep Temporal values', async () => {
   const main = async ({ id, call, listen, storage }, note) => {
     if (id === 'b') return listen({ later: ({ until, by }) => until.add(by) });
