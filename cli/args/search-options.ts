@@ -52,6 +52,16 @@ export interface SearchArguments extends PlanArguments, OrderArguments {
   readonly timeout: string;
 }
 
+/** The settings of a search that another command starts, and has no flags for. */
+export const PLAIN_SEARCH = {
+  fleet: false,
+  shard: '1/1',
+  checkDeterminism: false,
+  futures: 0,
+  prune: true,
+  liveness: false,
+} as const;
+
 export const searchOptions = <T>(command: Argv<T>) =>
   orderOptions(amountOptions(scenarioFirst(command)))
     .option('profile', {

@@ -3,6 +3,7 @@ import { ConfigError } from '../../sim/index.ts';
 import type { MaelstromArguments } from '../args/maelstrom-options.ts';
 import { parseWallTime, requireInteger, seedFrom } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
+import { PLAIN_SEARCH } from '../args/search-options.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';
 import { checkNodeProgram } from '../maelstrom/node-program.ts';
@@ -63,17 +64,6 @@ async function runOnce(path: string, args: Seeded, call: Call): Promise<ExitCode
   return runScenarios({ ...usual, scenarios: [path], seed, reporter, json, out, jobs, timeout }, call);
 }
 
-/** The settings of `orrery search` that this command has no flags for. */
-const PLAIN_SEARCH = {
-  fleet: false,
-  shard: '1/1',
-  pages: 'recorded',
-  checkDeterminism: false,
-  futures: 0,
-  prune: true,
-  liveness: false,
-} as const;
-
 async function search(path: string, args: Seeded, { terminal }: Call): Promise<ExitCode> {
   if (wantsLog(args)) terminal.err('warning: a search prints no log; the report of each failure contains it');
   const { searchScenario } = await import('./search.ts');
@@ -82,7 +72,21 @@ async function search(path: string, args: Seeded, { terminal }: Call): Promise<E
   const reporters = chosenReporters(args, process.env['GITHUB_ACTIONS'] === 'true');
   const out = folderOf(reporters, args.out) ?? args.out;
   return searchScenario(
-    { ...PLAIN_SEARCH, scenario: path, seed, schedules, bail, shrink, budget, json, verbose, out, jobs, timeout },
+    {
+      ...PLAIN_SEARCH,
+      pages: 'recorded',
+      scenario: path,
+      seed,
+      schedules,
+      bail,
+      shrink,
+      budget,
+      json,
+      verbose,
+      out,
+      jobs,
+      timeout,
+    },
     terminal,
     reporters,
   );

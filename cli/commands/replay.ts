@@ -13,6 +13,7 @@ import { chosenReporters, folderOf, reportAll, reportEntry, documentOnStdout } f
 import { debugReplay, failureTime } from '../run/debug-replay.ts';
 import { messageOf } from '../../harness/host/error-location.ts';
 import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
+import { searchNeighbours } from '../run/search-neighbours.ts';
 import { execute } from '../run/run-threads.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -51,10 +52,8 @@ function debuggerFor(
 function adviceOn({ replay }: RunEntry, repro: Repro, retestCommand: string): string | undefined {
   const hasFailed = repro.status === 'violated';
   const retest = repro.order === undefined ? `run: ${retestCommand}` : 'search again with --order';
-  if (replay?.release !== undefined) {
-    const exact = `Orrery ${replay.release} wrote this repro, and repeats it exactly if the code is unchanged`;
-    return hasFailed ? `${exact}; to look for its failure with this release, ${retest}` : exact;
-  }
+  if (replay?.release !== undefined)
+    return `Orrery ${replay.release} wrote this repro, and only that release repeats it exactly`;
   return replay?.outcome === 'passes now' && hasFailed
     ? `the bug may only have moved; to find out, ${retest}`
     : undefined;
@@ -77,25 +76,22 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   const debug = debuggerFor(args, one, repro, terminal);
   const pages = folderOf(reporters, args.out);
   const withEngine = pages === undefined ? one : await withPageEngine(one);
-  const entry = await execute('replay', withEngine, {
-    repro,
-    path,
-    policy: await warningPolicyOf(one, {}),
-    pages,
-    kind: args.pages,
-    limit,
-  }).catch(async (error: Error) => {
+  const plan = { policy: await warningPolicyOf(one, {}), pages, kind: args.pages, limit };
+  const first = await execute('replay', withEngine, { ...plan, path, repro }).catch(async (error: Error) => {
     if (debug === undefined || error instanceof ConfigError || exitOf(error).code === ExitCode.interrupted) throw error;
     terminal.err(printable(messageOf(error)));
     await debug(0);
     throw error;
   });
+  const kept = first.needsNeighbours ? await searchNeighbours(one, { path, repro }, args, terminal) : undefined;
+  const entry = kept === undefined ? first : await execute('replay', withEngine, { ...plan, ...kept });
   const { result } = entry;
   reportEntry(entry, reporters, terminal);
   if (pages !== undefined && entry.page !== undefined)
     terminal.err(printable(`HTML report: ${join(pages, entry.page)}`));
-  for (const line of changeLines(repro, one.code, result)) terminal.err(line);
-  const debugged = (await debug?.(failureTime(result))) ?? result.digest;
+  for (const line of changeLines(repro, one.code, first.result)) terminal.err(line);
+  const hasRecurred = kept !== undefined && kept.repro !== repro;
+  const debugged = (!hasRecurred && (await debug?.(failureTime(result)))) || result.digest;
   const divergence = `replay: the run changed under the debugger (digest ${debugged}, without it ${result.digest})`;
   const final = debugged === result.digest ? entry : { ...entry, divergence };
   reportAll(
@@ -103,7 +99,11 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
     reporters.filter(({ name, path: to }) => name !== 'list' || to !== undefined),
     terminal,
   );
-  terminal[documentOnStdout(reporters) ? 'err' : 'out'](printable(repetitionText(final) as string));
+  const recurrence = `replay: the run of the repro passes, but a similar schedule still violates its check`;
+  terminal[documentOnStdout(reporters) ? 'err' : 'out'](
+    printable(hasRecurred ? recurrence : (repetitionText(final) as string)),
+  );
+  if (hasRecurred) return ExitCode.violated;
   if (final.divergence !== undefined) return ExitCode.diverged;
   if (replayObstacle(result) !== undefined) return ExitCode.undecided;
   const advice = adviceOn(entry, repro, retestCommandFor(one, path));

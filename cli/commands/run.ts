@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { runOutline } from '../../reports/model/run-outline.ts';
 import type { WarningPolicy } from '../../sim/base/warning.ts';
-import { ConfigError } from '../../sim/index.ts';
+import { ConfigError, parseSchedule } from '../../sim/index.ts';
 import { errorOf, isBroken, type ReportEntry, type BrokenEntry } from '../../reports/model/entry.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import type { Call } from './registry.ts';
@@ -26,6 +26,8 @@ import {
   type ReporterArguments,
 } from '../run/reporters.ts';
 import { runAll } from '../run/run-all.ts';
+import { execute } from '../run/run-threads.ts';
+import { searchNeighbours } from '../run/search-neighbours.ts';
 import { changeLines } from '../run/stale-repro.ts';
 import { RunFiles } from '../run/output-files.ts';
 import { type RunPlan, brokenEntry } from '../run/run-one.ts';
@@ -166,9 +168,10 @@ async function runLoaded(
   };
   progress.show(0);
   const runs = runAll(loaded, runPlan, { most: jobs, asked: args.jobs !== undefined, interrupt, write: files.write });
-  for await (const entry of runs) {
+  for await (const first of runs) {
     await ending;
     progress.clear();
+    const entry = await withNeighbours(first, loaded[entries.length] as LoadedScenario, runPlan, args, terminal);
     entries.push(entry);
     reportEntry(entry, reporters, terminal, total);
     if (lone && errorOf(entry) !== undefined) terminal.err(`orrery: ${sanitise(errorOf(entry) as string)}`);
@@ -211,6 +214,22 @@ async function printHeading(
   err(of === undefined ? `${seed} · ${count}` : `${of}: ${count} · ${seed}`);
   for (const { compose } of loaded)
     if (compose !== undefined) err((await import('../compose/read-plan.ts')).planText(compose));
+}
+
+/** Replaces the entry of a run that has passed the repro of another release by the one that its neighbours decide. */
+async function withNeighbours(
+  entry: ReportEntry,
+  one: LoadedScenario,
+  plan: RunPlan,
+  args: RunArguments,
+  terminal: Terminal,
+): Promise<ReportEntry> {
+  if (isBroken(entry) || !entry.needsNeighbours || plan.kept === undefined) return entry;
+  const kept = await searchNeighbours(one, plan.kept, args, terminal);
+  const { seed, schedule } = kept.repro;
+  const ofNeighbour = kept.repro !== plan.kept.repro && { seed, faults: parseSchedule(schedule), params: {} };
+  const withEngine = plan.pages === undefined ? one : await (await import('../html/engine.ts')).withPageEngine(one);
+  return execute('run', withEngine, { ...plan, kept, ...ofNeighbour });
 }
 
 const isViolated = (entry: ReportEntry): boolean => !isBroken(entry) && entry.result.status === 'violated';

@@ -45,7 +45,7 @@ import {
 import { readSavedRepros } from '../../harness/search/saved-repros.ts';
 import { MAX_WARNINGS } from '../../harness/search/run-observer.ts';
 import { shareOf, type SearchPlan } from '../../harness/search/search-plan.ts';
-import { runsPrograms } from '../../harness/load/loaded-scenario.ts';
+import { runsPrograms, type LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { SearchRun, type Observer } from '../search/coordinator/search-run.ts';
 import { ResultFiles, runCommand, type KeptFinding } from '../../harness/search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -62,7 +62,7 @@ import { CALLER } from '../host/caller.ts';
 import { optionName } from '../../harness/host/option-names.ts';
 import { searchFileOf, type SearchEnd } from '../../harness/search/search-results.ts';
 
-type Arguments = SearchArguments & Pick<Outputs, 'reporters'>;
+type Arguments = SearchArguments & Pick<Outputs, 'reporters' | 'onEnd'>;
 
 export async function searchScenario(
   options: SearchArguments,
@@ -85,11 +85,15 @@ export async function searchScenario(
     throw new Exit(ExitCode.usage, '--resume needs the --seed of the earlier search, which is in its first line');
   if (args.order !== undefined) return searchEventOrders(args, args.order, terminal, reporters);
   rejectOrderOptions(args);
-  const choices = ['profile', 'strategy'].map((name) => optionName(args, name));
   if (schedulesFrom(args) === 0 && skipsExperiments(args))
-    throw nothingToRun(args, `${choices.join(' and ')} skip them`);
+    throw nothingToRun(args, `${scheduleOptions(args).join(' and ')} skip them`);
   const found = await oneScenario(args.scenario);
-  const one = args.known === false ? withoutAccepted(found) : found;
+  return searchLoaded(args.known === false ? withoutAccepted(found) : found, args, terminal);
+}
+
+const scheduleOptions = (args: Arguments): string[] => ['profile', 'strategy'].map((name) => optionName(args, name));
+
+export async function searchLoaded(one: LoadedScenario, args: Arguments, terminal: Terminal): Promise<ExitCode> {
   const given = parseParamArguments(args.param ?? []);
   const params = readParams(one.scenario.params, given);
   const limit = parseWallTime('--timeout', args.timeout);
@@ -108,10 +112,12 @@ export async function searchScenario(
     const scenario = isBuilt && runsPrograms(one) ? asValidated(one.scenario) : one.scenario;
     const loaded = { one: { ...one, scenario }, params, limit };
     if (args.tolerances) return await measureTolerances(args, loaded, first, terminal);
-    const from = args.from && readSavedRepros(args, scenario, given, terminal.err);
+    const from = args.from && readSavedRepros(args, loaded.one, given, terminal.err);
     const plan = from ? planAround(from, args, loaded) : planOf(args, loaded);
     if (skipsExperiments(args) && canExperiment(scenario, params))
-      terminal.err(`experiments (races, partial writes, stale caches) are skipped with ${choices.join(' or ')}`);
+      terminal.err(
+        `experiments (races, partial writes, stale caches) are skipped with ${scheduleOptions(args).join(' or ')}`,
+      );
     const explored =
       runsPrograms(one) &&
       (from === undefined || plan.hasExperiments === true) &&
@@ -140,7 +146,7 @@ function rejectOtherSources({ order, profile, strategy, shard, fleet, resume }: 
 
 async function searchFaults(given: PlanWithWorkers, args: Arguments, terminal: Terminal): Promise<ExitCode> {
   checkWritable(args.out, optionName(args, 'out'));
-  const { pages, verbose, reporters } = args;
+  const { pages, verbose, reporters, onEnd } = args;
   const path = join(args.out, fileName(given));
   const earlier = args.resume ? readCheckpoint(`${path}.checkpoint`, given) : undefined;
   const local = earlier === undefined ? given : extended(given, earlier, args);
@@ -188,7 +194,7 @@ async function searchFaults(given: PlanWithWorkers, args: Arguments, terminal: T
     printEarlyEnd(search, plan, args, terminal);
     if (search.interrupted && file.findings.length > 0) terminal.err('the repros are saved; writing their reports');
     if (broken !== undefined && file.schedules + file.findings.length === 0) throw broken.error;
-    const outputs = { files, warm, notices, policy, one: plan.one, pages, reporters, verbose };
+    const outputs = { files, warm, notices, policy, one: plan.one, pages, reporters, verbose, onEnd };
     const exitCode = await deliverSearch(file, outputs, terminal);
     if (broken !== undefined) throw broken.error;
     if (isOver) fleet?.forget();
@@ -382,9 +388,13 @@ function fileName(plan: SearchPlan): string {
 }
 
 const fileOf = (
-  { summary, coordinator, record, isExhausted }: SearchRun,
+  { summary, coordinator, record, isExhausted, usedFiles }: SearchRun,
   plan: SearchPlan,
   folder: string,
   end: Pick<SearchEnd, 'determinism' | 'isOver'>,
 ): SearchFile =>
-  searchFileOf({ ...end, summary, record, isExhausted, unexamined: coordinator.findings.unexamined }, plan, folder);
+  searchFileOf(
+    { ...end, summary, record, isExhausted, uses: usedFiles, unexamined: coordinator.findings.unexamined },
+    plan,
+    folder,
+  );

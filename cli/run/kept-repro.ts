@@ -11,6 +11,8 @@ import { readRepro } from '../../harness/load/read-repro.ts';
 export interface KeptRepro {
   readonly path: string;
   readonly repro: Repro;
+  /** Set if it is from another release, and a search around it has found no failure. */
+  readonly neighboursHold?: true;
 }
 
 /** A schedule is an array, and a repro is an object with this field. */

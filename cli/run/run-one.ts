@@ -2,14 +2,14 @@
 import { leadingVerdict } from '../../explain/facts/headline.ts';
 import { codedWarnings } from '../../reports/model/run-outline.ts';
 import { dockerTexts } from '../../reports/views/docker-terms.ts';
-import { reviewWarnings, type WarningPolicy } from '../../sim/base/warning.ts';
+import { diagnosticsOf, reviewWarnings, warningFields, type WarningPolicy } from '../../sim/base/warning.ts';
 import { join } from 'node:path';
 // The global would load this module after V8's flags have changed, and so without its precompiled code.
 import { performance } from 'node:perf_hooks';
-import { replay, replayOptionsOf, reproOf, run, type Fault, type Repro, type RunOptions } from '../../sim/index.ts';
+import { replay, replayOptionsOf, reproOf, run, type Fault, type RunOptions } from '../../sim/index.ts';
 import type { Scenario } from '../../sim/index.ts';
 import { contrastOf } from '../../reports/model/contrast.ts';
-import { replayOutcome } from '../../sim/run/replay.ts';
+import { replayOutcome, violationChanges } from '../../sim/run/replay.ts';
 import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
 import type { ReportEntry, RunEntry } from '../../reports/index.ts';
 import { summariseRun } from '../../reports/summary/run-summary.ts';
@@ -20,7 +20,7 @@ import type { KeptRepro } from './kept-repro.ts';
 import { runForList } from './listed-run.ts';
 import { noteVerdicts } from './partial-run.ts';
 import { recordedReplay } from '../../harness/pages/recordings.ts';
-import { undecidedIfStale } from './stale-repro.ts';
+import { comparedWithRepro } from './stale-repro.ts';
 import { commandFor, replayCommandFor } from '../../harness/load/command-text.ts';
 import { messageOf } from '../../harness/host/error-location.ts';
 import type { writeAtomically } from '../../harness/host/files.ts';
@@ -111,11 +111,17 @@ function runOne(one: LoadedScenario, plan: RunPlan, write: Write, report: Report
     replayCommand = replayCommandFor(file);
   }
   const summary = plan.summary ? { summary: summariseRun(counted) } : {};
-  const warnings = runWarnings({ ...counted, routeWarnings: result.routeWarnings ?? [] });
+  const compared = plan.kept === undefined ? { result } : comparedWithRepro(result, one, plan.kept, params);
+  const warnings = runWarnings({
+    ...counted,
+    ...warningFields(diagnosticsOf(compared.result)),
+    routeWarnings: result.routeWarnings ?? [],
+  });
   const review = reviewWarnings(codedWarnings(warnings), plan.policies?.get(result.scenario));
   const contrast = twin && result.status === 'held' && contrastOf(result, run(twin, { seed: plan.seed ?? twin.seed }));
   const entry: RunEntry = {
-    result: undecidedIfStale(review.warnings.length > 0 || review.accepted ? { ...result, review } : result, repro),
+    ...compared,
+    ...((review.warnings.length > 0 || review.accepted) && { result: { ...compared.result, review } }),
     replayCommand,
     ...summary,
     ...(contrast && { contrast }),
@@ -181,7 +187,7 @@ export function brokenEntry(one: LoadedScenario, plan: RunPlan, error: unknown):
 /** Replays the repro that was read from `path`. */
 export async function replayForEntry(
   loaded: LoadedScenario,
-  plan: ReportPlan & { readonly repro: Repro; readonly path: string; readonly policy: WarningPolicy },
+  plan: ReportPlan & KeptRepro & { readonly policy: WarningPolicy },
   context: JobContext,
 ): Promise<RunEntry> {
   const { repro, path } = plan;
@@ -194,14 +200,18 @@ export async function replayForEntry(
       : replay(one.scenario, repro);
     const recorded = atOnce ?? report.record(result);
     const explained = explainRun(result, one, { record: () => recorded }).result;
-    const review = reviewWarnings(codedWarnings(runWarnings(explained)), plan.policy);
+    const compared = comparedWithRepro(explained, one, plan);
+    const review = reviewWarnings(codedWarnings(runWarnings(compared.result)), plan.policy);
     const entry = {
-      result: undecidedIfStale(review.accepted ? { ...explained, review } : explained, repro),
+      ...compared,
+      ...(review.accepted && { result: { ...compared.result, review } }),
       replayCommand: replayCommandFor(path),
       ...inDocker(one, result),
     };
     const release = repro.engine === result.version || repro.digest === result.digest ? {} : { release: repro.engine };
-    return { ...report.finish(entry, { recorded }), replay: { outcome, recordedDigest: repro.digest, ...release } };
+    const checks = outcome === 'another failure' && { checks: violationChanges(result, repro) };
+    const comparison = { outcome, recordedDigest: repro.digest, ...release, ...checks };
+    return { ...report.finish(entry, { recorded }), replay: comparison };
   });
 }
 

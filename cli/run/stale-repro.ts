@@ -1,8 +1,14 @@
-/** Compares a run with the repro that it comes from. A repro that misses its routes or faults does not show a fix. */
+/** Compares a run with the repro that it comes from. A pass alone need not show a fix. */
 import { printable } from '../../explain/base/printable.ts';
 import { unmetPrecondition } from '../../sim/check/core/not-evaluated.ts';
 import type { Repro, RunResult } from '../../sim/index.ts';
 import { matchesRoute, type RouteSummary } from '../../sim/run/session-summary.ts';
+import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
+import { hasSameFiles, hasSameScenario, isOldFailure } from '../../harness/load/old-repros.ts';
+import type { RunEntry } from '../../reports/index.ts';
+import { oldReproWarning, unchangedCodeText } from '../../reports/model/old-repros.ts';
+import { diagnosticsOf, warningFields } from '../../sim/base/warning.ts';
+import type { KeptRepro } from './kept-repro.ts';
 import { changedUses } from '../../harness/load/uses.ts';
 
 const NO_SUCH_ROUTE = [404, 405, 410, 501];
@@ -31,13 +37,7 @@ function missedFaults({ faults }: RunResult, { exercised }: Repro): string[] {
     .map(({ id, text }) => `fault ${id} (${text}) had no effect`);
 }
 
-/** Makes a passing run of programs undecided if it has missed what the failure did. An experiment checks that itself. */
-export function undecidedIfStale(result: RunResult, repro: Repro | undefined): RunResult {
-  if (result.status !== 'held' || repro?.status !== 'violated' || repro.experiment !== undefined) return result;
-  if (repro.uses === undefined) return result;
-  const missed = [...missedRoutes(result, repro), ...missedFaults(result, repro)];
-  if (missed.length === 0) return result;
-  const message = `${missed.join('; ')}, so this run does not show that the bug is fixed. Search again, and replace or delete the repro`;
+function undecided(result: RunResult, message: string): RunResult {
   const verdict = unmetPrecondition('the repro', 'still applies', 'stale-repro', message);
   return {
     ...result,
@@ -45,6 +45,39 @@ export function undecidedIfStale(result: RunResult, repro: Repro | undefined): R
     verdicts: [verdict, ...result.verdicts],
     expectation: { ...result.expectation, met: false, why: `undecided: ${verdict.check}` },
   };
+}
+
+/** Makes a passing run of programs undecided if it has missed what the failure did. An experiment checks that itself. */
+export function undecidedIfStale(result: RunResult, repro: Repro): RunResult {
+  if (result.status !== 'held' || repro.status !== 'violated' || repro.experiment !== undefined) return result;
+  if (repro.uses === undefined) return result;
+  const missed = [...missedRoutes(result, repro), ...missedFaults(result, repro)];
+  if (missed.length === 0) return result;
+  const advice = 'Search again, and replace or delete the repro';
+  return undecided(result, `${missed.join('; ')}, so this run does not show that the bug is fixed. ${advice}`);
+}
+
+/**
+ * Returns the result of a run that has the faults of a repro, and overrides its parameters with `given`. If the repro
+ * is from another release, a pass needs changed code and a search of its neighbours.
+ */
+export function comparedWithRepro(
+  run: RunResult,
+  one: LoadedScenario,
+  { path, repro, neighboursHold }: KeptRepro,
+  given: Repro['params'] = {},
+): Pick<RunEntry, 'result' | 'needsNeighbours'> {
+  if (run.status !== 'held' || !isOldFailure(repro)) return { result: undecidedIfStale(run, repro) };
+  if (hasSameScenario(one, repro, given) && hasSameFiles(repro, run.uses))
+    return { result: undecided(run, unchangedCodeText(path, repro.engine)) };
+  if (neighboursHold) {
+    const diagnostics = [...diagnosticsOf(run), oldReproWarning(path, repro.engine)];
+    return { result: { ...run, ...warningFields(diagnostics) } };
+  }
+  const isOfOrder = repro.order !== undefined;
+  const advice = `Search again with ${isOfOrder ? '--order' : '--from'}`;
+  const result = undecided(run, `Orrery ${repro.engine} wrote ${path}, so its pass alone shows no fix. ${advice}`);
+  return isOfOrder ? { result } : { result, needsNeighbours: true };
 }
 
 /** Another release may bundle or parse the same files differently, so its digest of the code proves no change. */

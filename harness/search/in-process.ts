@@ -67,7 +67,7 @@ export function planInProcess(given: Scenario, args: InProcessArguments): InProc
       'the path of the file that exports it, because programs need a process of their own',
     );
   const all = { ...FIXED, ...args };
-  const from = args.from && readSavedRepros(all, scenario, args.params, () => undefined);
+  const from = args.from && readSavedRepros(all, loaded.one, args.params, () => undefined);
   const plan = from ? planAround(from, all, loaded) : planOf(all, loaded);
   const { seed, params, profiles, strategy } = plan;
   const subject = subjectOf(scenario, seed, params, profiles, strategy);

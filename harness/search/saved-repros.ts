@@ -13,15 +13,17 @@ import {
   topologyOf,
   type Fault,
   type Repro,
-  type Scenario,
 } from '../../sim/index.ts';
 import { readText } from '../host/files.ts';
 import { changedParams } from '../load/command-text.ts';
+import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import { hasSameScenario } from '../load/old-repros.ts';
 import { readRepro, reproPath } from '../load/read-repro.ts';
 import type { SavedRepro } from './search-plan.ts';
 import { optionName, type Caller } from '../host/option-names.ts';
 
 type Note = (line: string) => void;
+type ReproFile = Pick<SavedRepro, 'path' | 'repro'>;
 
 /** A damaged repro must be an error, so this does not parse the file. Search files and results are skipped. */
 function looksLikeRepro(path: string): boolean {
@@ -31,7 +33,7 @@ function looksLikeRepro(path: string): boolean {
 }
 
 /** A folder stands for its repros of the scenario's failures. */
-function reprosAt(path: string, scenario: string, args: Caller, note: Note): SavedRepro[] {
+function reprosAt(path: string, scenario: string, args: Caller, note: Note): ReproFile[] {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [{ path, repro: readRepro(path) }];
   const all = readdirSync(path)
     .filter((name) => !name.startsWith('.'))
@@ -50,7 +52,7 @@ function reprosAt(path: string, scenario: string, args: Caller, note: Note): Sav
 }
 
 /** A component's only node is named `api`. With more instances, which is a common fix, it becomes `api.1`. */
-function onFirstInstances({ path, repro }: SavedRepro, nodes: readonly string[], note: Note): Repro['schedule'] {
+function onFirstInstances({ path, repro }: ReproFile, nodes: readonly string[], note: Note): Repro['schedule'] {
   const renamed = new Set<string>();
   const rename = (name: string): string => {
     if (nodes.includes(name) || !nodes.includes(`${name}.1`)) return name;
@@ -67,8 +69,8 @@ function onFirstInstances({ path, repro }: SavedRepro, nodes: readonly string[],
 
 /** A fix may change the default of a parameter, so a repro keeps only the values that were set for it, if it says which. */
 function adapted(
-  { path, repro }: SavedRepro,
-  scenario: Scenario,
+  { path, repro }: ReproFile,
+  one: LoadedScenario,
   given: Repro['params'],
   args: Caller,
   note: Note,
@@ -81,13 +83,14 @@ function adapted(
       path,
       `a repro of a fault search${args.isForTest ? '' : '; for an order of events, search again with --order'}`,
     );
+  const { scenario } = one;
   const kept = Object.entries(repro.params).filter(([name]) => repro.finding?.params.includes(name) ?? true);
   try {
     const params = readParams(scenario.params, { ...Object.fromEntries(kept), ...given });
     const known = knownTargets(topologyOf(scenario, params).nodes);
     const schedule = onFirstInstances({ path, repro }, known.nodes, note);
     parseSchedule(schedule, known);
-    return { path, repro: { ...repro, params, schedule } };
+    return { path, repro: { ...repro, params, schedule }, hasSameScenario: hasSameScenario(one, repro, given) };
   } catch (error) {
     if (error instanceof ConfigError)
       error.message = `${path} does not fit ${scenario.name}: ${error.message}. Correct the name in the repro, or delete it and search again`;
@@ -101,13 +104,14 @@ function adapted(
  */
 export function readSavedRepros(
   args: Caller & { readonly from?: readonly string[] | undefined; readonly out: string },
-  scenario: Scenario,
+  one: LoadedScenario,
   given: Repro['params'],
   notify: Note,
 ): readonly SavedRepro[] {
+  const { scenario } = one;
   const note: Note = (line) => notify(printable(line));
   const all = (args.from ?? []).flatMap((word) => reprosAt(reproPath(word, args.out), scenario.name, args, note));
-  const saved = all.map((one) => adapted(one, scenario, given, args, note));
+  const saved = all.map((file) => adapted(file, one, given, args, note));
   for (const { path, repro } of saved) {
     const params = Object.entries(changedParams(scenario, repro.params)).map(([name, value]) => `${name}=${value}`);
     const check = repro.finding?.check ?? repro.violated.join(', ');

@@ -77,6 +77,7 @@ const schema = v.looseObject({
   profile: v.string(),
   strategy: v.optional(v.picklist(SEARCH_STRATEGIES, `one of ${SEARCH_STRATEGIES.join(', ')}`), 'random'),
   from: v.optional(v.array(v.string())),
+  oldRepros: v.optional(v.array(v.object({ path: v.string(), release: v.string(), hasSameCode: v.boolean() }))),
   params: recordOf(v.unknown()),
   schedules: count,
   held: count,

@@ -19,6 +19,8 @@ export const shareOf = ({ number, of }: Shard, schedules: number): number =>
 export interface SavedRepro {
   readonly path: string;
   readonly repro: Repro;
+  /** Whether the search has the scenario and the parameters for which the repro was written. */
+  readonly hasSameScenario: boolean;
 }
 
 export interface SearchPlan extends Pick<CoordinatorOptions, 'bail' | 'stopsEarly' | 'known'>, InvestigationBudget {

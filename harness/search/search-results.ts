@@ -4,6 +4,8 @@ import { runFields, runsOf, type SearchSummary } from '../../sim/search/results/
 import { countsIn } from '../../sim/search/trials/run-counter.ts';
 import { changedParams, commandFor } from '../load/command-text.ts';
 import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import { hasSameFiles, isOldFailure } from '../load/old-repros.ts';
+import type { Uses } from '../load/uses.ts';
 import { sourceFor } from '../load/source-fields.ts';
 import { formatOf } from './finding-report.ts';
 import { isExercise, searchesWorkload, searchName } from './plan-search.ts';
@@ -19,10 +21,27 @@ export interface SearchEnd {
   readonly unexamined: number;
   readonly determinism?: DeterminismReport | undefined;
   readonly record?: ShardRecord | undefined;
+  /** The files and versions that the runs have used. */
+  readonly uses?: Uses;
+}
+
+/** Lists the repros of other releases whose failure the search has not met again. */
+function oldReprosOf({ from = [] }: SearchPlan, summary: SearchSummary, uses?: Uses): Pick<SearchSummary, 'oldRepros'> {
+  // A known finding is a recurrence, but does not say of which repro.
+  const hasKnown = summary.known?.entries.some(({ count, inExperiment }) => count > 0 || inExperiment) === true;
+  if (summary.findings.length > 0 || (hasKnown && from.length === 1)) return {};
+  const oldRepros = from
+    .filter(({ repro }) => isOldFailure(repro))
+    .map(({ path, repro, hasSameScenario }) => ({
+      path,
+      release: repro.engine,
+      hasSameCode: !hasKnown && hasSameScenario && hasSameFiles(repro, uses),
+    }));
+  return oldRepros.length === 0 ? {} : { oldRepros };
 }
 
 export function searchFileOf(
-  { summary, isOver, isExhausted, unexamined, determinism, record }: SearchEnd,
+  { summary, isOver, isExhausted, unexamined, determinism, record, uses }: SearchEnd,
   plan: SearchPlan,
   folder: string,
 ): SearchFile {
@@ -33,6 +52,7 @@ export function searchFileOf(
   const file: SearchFile = {
     ...(searchesWorkload(plan) || plan.from ? { ...unrestricted, gaps: { ...summary.gaps, cells: [] } } : summary),
     ...(plan.from && { from: plan.from.map(({ path }) => path) }),
+    ...(isOver && oldReprosOf(plan, summary, uses)),
     ...(isExercise(one.scenario) && { isExercise: true as const }),
     name: searchName(plan),
     changed: changedParams(one.scenario, params),

@@ -8,7 +8,7 @@ import type { RunSummary } from '../summary/summary-data.ts';
 import type { RunWarning } from '../summary/warnings.ts';
 import type { Contrast } from './contrast.ts';
 import type { ReportStatus } from './report.ts';
-import type { ReplayOutcome } from '../../sim/run/replay.ts';
+import type { ReplayOutcome, ViolationChanges } from '../../sim/run/replay.ts';
 
 /** The labels by which the suite index presents a scenario. */
 interface ScenarioLabels {
@@ -62,7 +62,11 @@ export interface RunEntry extends ScenarioLabels {
     readonly recordedDigest: string;
     /** The release that wrote the repro, if it is not this one and the digests differ. */
     readonly release?: string;
+    /** For `another failure`, how the violated checks differ. */
+    readonly checks?: ViolationChanges;
   };
+  /** @internal Set if the run has passed the repro of another release, and is undecided until its neighbours are searched. */
+  readonly needsNeighbours?: true;
   /**
    * The summary, if it was computed from more data than `result` retains.
    * @defaultValue `summariseRun(result)`

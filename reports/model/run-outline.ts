@@ -22,11 +22,14 @@ export function replayObstacle({ status, verdicts }: RunResult): string | undefi
     : undefined;
 }
 
-/** Another release may simulate the same repro differently, so a pass does not show that the failure is gone. */
-export const replayOutcomeText = ({ outcome, release }: NonNullable<Run['replay']>): string =>
-  outcome === 'passes now' && release !== undefined
-    ? `differs from the run of Orrery ${release}, so its pass does not show a fix`
-    : outcome;
+export function replayOutcomeText({ outcome, checks }: NonNullable<Run['replay']>): string {
+  if (checks === undefined) return outcome;
+  const { remaining, gone, added } = checks;
+  const lists = Object.entries({ 'still violated': remaining, 'no longer violated': gone, 'newly violated': added })
+    .filter(([, names]) => names.length > 0)
+    .map(([label, names]) => `${label}: ${names.join(', ')}`);
+  return [remaining.length > 0 ? 'the failure remains' : outcome, ...lists].join('; ');
+}
 
 /** Describes the comparison with another run, if there was one. */
 export function repetitionText({ result, divergence, replay }: Run): string | undefined {

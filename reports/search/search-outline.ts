@@ -5,6 +5,7 @@ import { warning, warningKey, type Warning } from '../../sim/base/warning.ts';
 import type { UndecidedReason } from '../../sim/search/coverage/undecided-reasons.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Outline, ReportStatus } from '../model/report.ts';
+import { oldReproWarning, unchangedCodeText } from '../model/old-repros.ts';
 import { reviewed } from '../model/warning-sections.ts';
 import { untestedCalls } from './call-texts.ts';
 import { experimentFailures, experimentWarnings, gapWarnings } from './experiment-texts.ts';
@@ -34,8 +35,22 @@ function unfinishedReasons({ schedules, known, coverage }: SearchSummary): reado
 
 /** Returns the reasons why a search has no verdict on a check. One run of an exercise need not reach each of its checks. */
 export function undecidedReasons(summary: SearchSummary): readonly UndecidedReason[] {
-  return [...(summary.coverage.reasons ?? unfinishedReasons(summary)), ...unobservedReasons(summary)];
+  return [
+    ...(summary.coverage.reasons ?? unfinishedReasons(summary)),
+    ...unobservedReasons(summary),
+    ...oldReproReasons(summary),
+  ];
 }
+
+const oldReproReasons = ({ oldRepros = [], schedules }: SearchSummary): readonly UndecidedReason[] =>
+  oldRepros
+    .filter(({ hasSameCode }) => hasSameCode)
+    .map(({ path, release }) => ({
+      code: 'stale-repro',
+      subject: path,
+      text: unchangedCodeText(path, release),
+      runs: schedules,
+    }));
 
 function unobservedReasons({
   isExercise,
@@ -68,8 +83,8 @@ function statusOf({ summary, determinism, extent }: SearchEntry): ReportStatus {
   const status = statusOfCounts({ ...summary, held: summary.held + (summary.known?.schedules ?? 0) });
   if (status !== undefined) return status;
   if (extent?.interrupted) return 'interrupted';
-  if (summary.experiments?.isUndecided || unfinishedReasons(summary).length + unobservedReasons(summary).length > 0)
-    return 'undecided';
+  const obstacles = [...unfinishedReasons(summary), ...unobservedReasons(summary), ...oldReproReasons(summary)];
+  if (summary.experiments?.isUndecided || obstacles.length > 0) return 'undecided';
   if (summary.schedules > 0 || (extent?.planned === 0 && summary.experiments?.tested.length)) return 'passed';
   // A shard may have had nothing to do, whereas a whole search without schedules was to run experiments.
   return extent?.planned === 0 && extent.shards === extent.of ? 'undecided' : 'empty';
@@ -118,6 +133,9 @@ export function searchOutline(entry: SearchEntry): Outline {
     warnings: [
       ...(unexamined > 0 && !summary.stoppedEarly ? [warning('not-analysed', '', notAnalysed)] : []),
       ...notices,
+      ...(summary.oldRepros ?? []).flatMap(({ path, release, hasSameCode }) =>
+        hasSameCode ? [] : oldReproWarning(path, release),
+      ),
       ...(coverage.workWarnings ?? []).map(({ code, subject, message, count, cause }) =>
         warning(
           code,

@@ -97,6 +97,9 @@ export interface WarningReview {
   readonly failsStrict?: true;
 }
 
+/** The code of the warning about a repro of another release. An upgrade causes it, so it never fails a command. */
+export const OLD_REPRO = 'old-repro';
+
 const accepts = (entry: Identity, { code, subject, cause }: Identity): boolean =>
   entry.code === code && entry.subject === subject && (entry.cause ?? cause) === cause;
 
@@ -110,6 +113,6 @@ export function reviewWarnings(all: readonly Warning[], policy: WarningPolicy | 
   return {
     warnings,
     ...(accepted.length > 0 && { accepted }),
-    ...(strict && warnings.length > 0 && { failsStrict: true }),
+    ...(strict && warnings.some(({ code }) => code !== OLD_REPRO) && { failsStrict: true }),
   };
 }

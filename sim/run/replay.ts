@@ -5,6 +5,7 @@ import { recordOf } from '../base/record-schema.ts';
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
+import type { Verdict } from '../check/core/verdict.ts';
 import { parseSchedule } from '../faults/core/schedule.ts';
 import type { SameFields } from '../faults/schemas/same-type.ts';
 import type { Streams } from '../random/seed-key.ts';
@@ -210,6 +211,23 @@ export function replayOutcome(result: RunResult, repro: Repro): ReplayOutcome {
   if (hasSameVerdict(result, repro))
     return result.digest === repro.digest ? 'identical' : 'same verdict, different trace';
   return result.status === 'held' ? 'passes now' : 'another failure';
+}
+
+/** The violated checks of a replay, compared with those of its repro. */
+export interface ViolationChanges {
+  readonly remaining: readonly string[];
+  readonly gone: readonly string[];
+  readonly added: readonly string[];
+}
+
+export function violationChanges({ verdicts }: RunResult, repro: Repro): ViolationChanges {
+  const violated = verdicts.filter(({ status }) => status === 'violated');
+  const isRecorded = (verdict: Verdict): boolean => repro.violated.some((name) => isCheckNamed(verdict, name));
+  return {
+    remaining: violated.filter(isRecorded).map(({ check }) => check),
+    gone: repro.violated.filter((name) => !violated.some((one) => isCheckNamed(one, name))),
+    added: violated.filter((one) => !isRecorded(one)).map(({ check }) => check),
+  };
 }
 
 function hasSameVerdict({ verdicts, status, notApplicable = [] }: RunResult, repro: Repro): boolean {

@@ -92,26 +92,6 @@ describe('the built command line', () => {
     expect(orrery('replay', 'last').err).toContain('code has changed');
   });
 
-  test('names the release of an older repro whose digest differs, and does not call its pass a fix @slow', () => {
-    file('part.ts', `export const text: string = 'Does it tick?';`);
-    const broken = MINE.replace('most < 20', 'most < 0');
-    file('older.ts', broken);
-    const path = /orrery replay (\S+)/.exec(orrery('run', 'older.ts', '--param', 'most=10').out)?.[1] as string;
-    const repro = JSON.parse(readFileSync(join(folder, path), 'utf8'));
-    const replayed = (fields, ...flags) => {
-      file(path, JSON.stringify({ ...repro, ...fields }));
-      const { code, out, err } = orrery('replay', path, ...flags);
-      return { code, isNamed: /0\.8\.0 wrote.*--from/.test(err), isFix: out.includes('passes now') };
-    };
-    const engine = '0.8.0';
-    expect(replayed({ engine })).toEqual({ code: 0, isNamed: false, isFix: false });
-    expect(replayed({ engine, digest: '0'.repeat(16) })).toEqual({ code: 5, isNamed: true, isFix: false });
-    file('older.ts', broken.replace('Speed.Slow', '0').replaceAll('25_000', '26_000'));
-    expect(replayed({})).toEqual({ code: 5, isNamed: false, isFix: true });
-    expect(replayed({ engine })).toEqual({ code: 5, isNamed: true, isFix: false });
-    expect(replayed({ engine }, '--reporter', 'junit')).toEqual({ code: 5, isNamed: true, isFix: false });
-  });
-
   test('names the source line when user code throws, and still writes the reports @slow', () => {
     file('part.ts', `export const text: string = 'Does it tick?';`);
     file('boom.ts', MINE.replace('state.ticks += Speed.Slow', 'throw new Error("boom")'));

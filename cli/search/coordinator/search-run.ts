@@ -4,6 +4,7 @@ import { Coordinator, isPrimaryFailure, secondaryChecksOf } from '../../../sim/s
 import { wantedKey } from '../../../sim/search/results/findings.ts';
 import { withExperiments } from '../../../sim/search/results/experiment-summary.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
+import type { Uses } from '../../../harness/load/uses.ts';
 import { spacesOf, type Spaces } from '../../../sim/search/repros/neighbourhood.ts';
 import { subjectOf, type SearchSubject } from '../../../sim/search/results/tally.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
@@ -136,6 +137,11 @@ export class SearchRun implements Interruptible {
   get summary(): SearchSummary {
     const summary = this.coordinator.summary(this.subject);
     return withExperiments({ ...summary, findings: this.investigations.found }, this.experiments.results);
+  }
+
+  /** The files and versions that the schedules and the experiments have used. */
+  get usedFiles(): Uses {
+    return { ...this.experiments.log?.uses, ...this.uses };
   }
 
   /** The data that `orrery merge` needs, or undefined for an unsharded search. */

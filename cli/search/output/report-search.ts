@@ -41,6 +41,8 @@ export interface Outputs {
   readonly reporters: readonly Reporter[];
   readonly verbose: boolean | undefined;
   readonly isMerged?: boolean;
+  /** Gets the result, for a command that has started the search. */
+  readonly onEnd?: ((entry: SearchEntry) => void) | undefined;
 }
 
 /** @throws ConfigError if a reporter is unknown, or its file cannot be written. */
@@ -55,7 +57,7 @@ export function searchReporters(args: Pick<ReporterArguments, 'reporter' | 'json
 /** Writes the files, prints the findings and returns the exit code. The findings are printed even if writing fails. */
 export async function deliverSearch(
   searched: SearchFile,
-  { files, one, pages, warm, policy, notices: printed = [], reporters, verbose = false, isMerged }: Outputs,
+  { files, one, pages, warm, policy, notices: printed = [], reporters, verbose = false, isMerged, onEnd }: Outputs,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const file = withMismatches(searched);
@@ -75,6 +77,7 @@ export async function deliverSearch(
     throw error;
   }
   print(entry);
+  onEnd?.(entry);
   terminal.err(`search report: ${searchReportPath(files.path)}`);
   // The file of a shard is the input of `orrery merge`.
   if (verbose || file.parts.some(({ of }) => of > 1)) terminal.err(`search file: ${files.path}`);

@@ -199,6 +199,8 @@ export interface SearchSummary {
   readonly strategy?: SearchStrategy;
   /** The repros of `--from`, which have then replaced the profiles and the strategy. */
   readonly from?: readonly string[];
+  /** Those repros that are from another release, if no failure has recurred. With the same code, that leaves the search undecided. */
+  readonly oldRepros?: readonly { readonly path: string; readonly release: string; readonly hasSameCode: boolean }[];
   readonly params: Readonly<Record<string, unknown>>;
   /** The number of schedules that were run. The following fields count them by status. */
   readonly schedules: number;
