@@ -17,7 +17,6 @@ import { DEFAULT_SCOPE, splitScope, targetsOf } from '../../sim/slo/scoped-targe
 import { delayTargets, percentileName } from '../../sim/slo/slo-targets.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
 import { valueOf } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { ASYNC } from '../framework/call-fields.ts';
 import { hasExpectedRejections } from '../framework/expected-rejections.ts';
 import {
@@ -53,7 +52,7 @@ interface Context extends CheckContext {
   readonly disturbances: readonly PlannedDisturbance[];
   readonly reductions: readonly Micros[];
   readonly expectsRejections: boolean;
-  /** The independent parts of the design. Empty for a legacy design. */
+  /** The independent parts of the design. */
   readonly subsystems: readonly (readonly Component[])[];
 }
 
@@ -210,8 +209,7 @@ function metricsCheck(scope: string, limits: readonly Objective[], { use }: Topo
 
 export function buildChecks({ checks, run }: Design, topology: Topology, ledger: RequestLedger): readonly Check[] {
   const disturbances = disturbancesOf(topology, run);
-  const hasSubsystems = [...topology.components.values()].every((one) => isBuiltWith(one, 'subsystemChecks'));
-  const subsystems = hasSubsystems ? subsystemsOf(topology) : [];
+  const subsystems = subsystemsOf(topology);
   const reductions = reductionTimes(topology, run);
   const expectsRejections = hasExpectedRejections(topology);
   const routes = new Routes(topology.components);

@@ -5,7 +5,6 @@ import { RATE } from '../components/rate-limiter.ts';
 import { RELEASE } from '../components/release.ts';
 import type { ActionDesign, Design } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import type { RateLimit } from '../core/value-types.ts';
 import {
   ACTION_AT,
@@ -35,7 +34,6 @@ function lowering(actions: readonly ActionDesign[], initial: number, capacityOf:
 const rateOf = ({ rate, per }: RateLimit): number => rate / per;
 
 function reductionsOf(component: Component): readonly ActionDesign[] {
-  if (!isBuiltWith(component, 'reductionsAreDisturbances')) return [];
   const { type } = component;
   const limits = [...(type.impliedActions?.(component) ?? []), ...actionsOn(component, SET_LIMIT)].toSorted(
     (a, b) => valueOf(a, ACTION_AT) - valueOf(b, ACTION_AT),

@@ -13,7 +13,6 @@ import { requestCalls } from '../../models/server/request-calls.ts';
 import type { Micros } from '../../sim/index.ts';
 import type { ComponentDesign } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { LIMITS, MAX_DURATION, upTo } from '../core/limits.ts';
 import { ABSENT, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
@@ -108,7 +107,7 @@ const LOCK_TIMEOUT = field(
 
 function tokensOf(cache: Component): NonNullable<CacheServerOptions<never>['tokens']> {
   if (valueOf(cache, SINGLE_FLIGHT) !== 'one loads') return valueOf(cache, LEASES) ? 'shared' : 'none';
-  return valueOf(cache, LEASES) || !isBuiltWith(cache, 'exclusiveLeases') ? 'exclusive' : 'advisory';
+  return valueOf(cache, LEASES) ? 'exclusive' : 'advisory';
 }
 
 /** Returns whether anything in a cache expires: its entries, its leases, or the locks of `single flight`. */
@@ -286,7 +285,7 @@ const WRITE_BACK: ComponentType = {
       unit: 'writes',
       shards: [{ nodes: [node], rows }],
       keepers: shards.flatMap(({ nodes }) => nodes),
-      ...(isBuiltWith(subject.component, 'unflushedWrites') && { writeBack: { node, every, stored } }),
+      writeBack: { node, every, stored },
     };
   },
   validate(component, design) {

@@ -4,7 +4,6 @@ import { loadBalancer, type LoadBalancerOptions } from '../../models/balancer/lo
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import type { Design, Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { either, mapped, record, yesForDefaults } from '../core/record-types.ts';
 import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
@@ -305,8 +304,7 @@ function backupPriorities(
 const setsRetries = (component: Component): boolean => settingOf(component, BACKEND_RETRIES, RETRIES) !== undefined;
 
 function retryOnOf(component: Component): NonNullable<LoadBalancerOptions<never, never>['retryOn']> {
-  if (!setsRetries(component) || isSet(component, RETRY_ON)) return valueOf(component, RETRY_ON);
-  return isBuiltWith(component, 'balancerRetriesTimeouts') ? 'timeouts' : 'errors';
+  return setsRetries(component) && !isSet(component, RETRY_ON) ? 'timeouts' : valueOf(component, RETRY_ON);
 }
 
 export const LOAD_BALANCER: ComponentType = {

@@ -9,7 +9,6 @@ import { downstreamCalls } from '../framework/calls.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { processorOutputs } from '../observation/state-readers.ts';
 import { field, givenValue, isSet, valueOf } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { ABSENT, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
@@ -261,11 +260,9 @@ export const LOG_PROCESSOR: ComponentType = {
     const hasCalls = component.calls.length > 0;
     const commit = commitOf(component);
     const node = asNode({
-      cpu: {
-        servers: !isBuiltWith(component, 'logProcessorMembers') ? topicOf(log).length : valueOf(component, CORES),
-      },
+      cpu: { servers: valueOf(component, CORES) },
       actor: site.use({ logProcessor }).logProcessor({
-        ...(isBuiltWith(component, 'logProcessorMembers') && memberOptions(component, site)),
+        ...memberOptions(component, site),
         brokers: refsOf(site, `${log.name}.brokers`),
         coordinator: refOf(site, `${log.name}.groups`),
         group: component.name,

@@ -9,7 +9,6 @@ import { transactionCoordinator } from '../../models/log/transaction-coordinator
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { loggedMessages } from '../observation/state-readers.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { term } from '../core/terms.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
@@ -63,7 +62,7 @@ function clusterOf(log: Component, site: Site) {
   return {
     brokers,
     partitions: [log, ...processors].flatMap(topicOf),
-    ...(isBuiltWith(log, 'logController') && { voters }),
+    voters,
   };
 }
 
@@ -83,7 +82,7 @@ function brokerOptions(log: Component, site: Site): Partial<LogBrokerOptions> {
 function racksOf(log: Component): readonly string[] | undefined {
   const level = regionsOf(log).length > 1 ? 'region' : 'zone';
   const racks = Array.from({ length: brokerCount(log) }, (_, i) => locationOf(log, i)[level] ?? '');
-  return !isBuiltWith(log, 'logController') || new Set(racks).size === 1 ? undefined : racks;
+  return new Set(racks).size === 1 ? undefined : racks;
 }
 
 function validate(log: Component, { components }: Validation): readonly Inconsistency[] {
@@ -152,8 +151,7 @@ export const PARTITIONED_LOG: ComponentType = {
   presets: [KAFKA],
   validate,
   // The producer is a library in its callers, and the controller and the coordinators fail over with the brokers.
-  derive: (log) =>
-    !isBuiltWith(log, 'logController') ? log.values : { ...log.values, ...hostedBy(`${log.name}.brokers`) },
+  derive: (log) => ({ ...log.values, ...hostedBy(`${log.name}.brokers`) }),
   buffers: true,
   consumers: 'to consume it, use `type: consumer group` with `source` and `calls`',
   partitions: topicOf,
@@ -189,7 +187,7 @@ export const PARTITIONED_LOG: ComponentType = {
           partitions: topicOf(log),
           ...defined({ acks: givenValue(log, ACKS), requestTimeout: givenValue(log, REQUEST_TIMEOUT) }),
           deliveryTimeout: valueOf(log, DELIVERY_TIMEOUT),
-          ...(isBuiltWith(log, 'logController') && { retries: valueOf(log, PRODUCER_RETRIES) ?? Infinity }),
+          retries: valueOf(log, PRODUCER_RETRIES) ?? Infinity,
         }),
         log,
         site,
@@ -215,7 +213,7 @@ export const PARTITIONED_LOG: ComponentType = {
             replicationFactor: replicaCount(log),
             ...defined({ racks: racksOf(log) }),
             sessionTimeout: valueOf(log, BROKER_SESSION),
-            ...(log.preset === KAFKA.name && isBuiltWith(log, 'brokerSessionWait') && { waitsForSession: true }),
+            ...(log.preset === KAFKA.name && { waitsForSession: true }),
             uncleanElection: valueOf(log, UNCLEAN_ELECTION),
             minInSync: valueOf(log, MIN_IN_SYNC) ?? Math.min(2, replicaCount(log)),
           }),

@@ -74,13 +74,7 @@ export const SQS: Preset = {
   values: [
     { field: VISIBILITY_TIMEOUT, text: '30s', setting: 'VisibilityTimeout' },
     { field: MAX_ATTEMPTS, text: 'unlimited', setting: 'RedrivePolicy', unless: DEAD_LETTER_QUEUE },
-    {
-      field: MAX_ATTEMPTS,
-      text: '10',
-      setting: 'maxReceiveCount',
-      when: DEAD_LETTER_QUEUE,
-      isAbsentFromOldRepros: true,
-    },
+    { field: MAX_ATTEMPTS, text: '10', setting: 'maxReceiveCount', when: DEAD_LETTER_QUEUE },
     { field: DEDUPLICATION, text: 'no', setting: 'FifoQueue', unless: ORDERED },
   ],
   differences: [

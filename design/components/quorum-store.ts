@@ -1,7 +1,6 @@
 /** The `quorum store` component. */
 import { concurrentWrites } from '../checks/concurrent-writes.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { term } from '../core/terms.ts';
 import { actionsOn, largestScale, NEW_SCALE, SCALE, type ActionHandler } from '../framework/actions.ts';
 import { IN_LEDGER, linearizabilityCheck, ownWrites } from '../framework/component-checks.ts';
@@ -66,16 +65,11 @@ const scaleRing: ActionHandler = {
     const from = previous === undefined ? membersOf(store) : valueOf(previous, NEW_SCALE);
     const to = valueOf(action, NEW_SCALE);
     const nodes = refsOf(site, store.name);
-    const changes = nodes
-      .slice(Math.min(from, to), Math.max(from, to))
-      .map(({ id }) => ({ node: id, status: to > from ? 'in' : 'out' }));
     // An order lists every membership so far, so a node that has missed an earlier order still reaches the same ring.
     const memberships = all
       .slice(0, all.indexOf(action) + 1)
       .map((one) => nodes.slice(0, valueOf(one, NEW_SCALE)).map(({ id }) => id));
-    const orders = isBuiltWith(store, 'ringResize')
-      ? nodes.map((target) => ({ target, message: 'resize', payload: { memberships } }))
-      : nodes.flatMap((target) => changes.map((payload) => ({ target, message: 'change', payload })));
+    const orders = nodes.map((target) => ({ target, message: 'resize', payload: { memberships } }));
     return from === to ? [] : [{ label: `scale ${store.name} to ${to}`, orders }];
   },
 };

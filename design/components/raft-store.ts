@@ -2,7 +2,6 @@
 import { raft } from '../../models/raft/raft.ts';
 import { durationText, ms, type Micros } from '../../sim/index.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
 import { period } from '../core/value-types.ts';
@@ -112,8 +111,7 @@ export const RAFT_STORE: ComponentType = {
   build(store, site) {
     const electionTimeout = valueOf(store, ELECTION_TIMEOUT) ?? roundTripOf(store, site) + USUAL_TIMEOUT;
     // A design describes a cluster that is running when the clients start.
-    const startsLate =
-      2 * (electionTimeout + roundTripOf(store, site)) >= WARM_UP && isBuiltWith(store, 'earlyRaftElection');
+    const startsLate = 2 * (electionTimeout + roundTripOf(store, site)) >= WARM_UP;
     return asNode({
       ...cpuOf(store),
       actor: site.use({ raft }).raft({

@@ -15,7 +15,6 @@ import type { LimiterPolicy } from '../../models/limiter/policy.ts';
 import { tokenBucket } from '../../models/limiter/token-bucket.ts';
 import { admittedRate, type AdmittedRateOptions } from '../checks/admitted-rate.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { highestLimit, limitKeywords, limitText, steppedLimit } from '../core/rate-limits.ts';
 import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
@@ -127,12 +126,10 @@ const isShared = (gate: Component): boolean => valueOf(gate, COUNTERS) === 'shar
 const isAdjusted = (gate: Component): boolean =>
   valueOf(gate, RATE)?.later !== undefined || actionsOn(gate, SET_LIMIT).length > 0;
 
-export const limitsUsers = (component: Component): boolean =>
-  valueOf(component, PER) === 'user' && isBuiltWith(component, 'limitsPerUser');
+export const limitsUsers = (component: Component): boolean => valueOf(component, PER) === 'user';
 
 /** The nodes of the store are placed like the first instances, so it needs as many as it takes to reach their last location. */
 function storeSize(gate: Component): number {
-  if (!isBuiltWith(gate, 'limitShares')) return 1;
   const length = Math.min(MAX_STORE_NODES, valueOf(gate, INSTANCES));
   const locations = Array.from({ length }, (_, i) => JSON.stringify(locationOf(gate, i)));
   return valueOf(gate, STORE_INSTANCES) ?? locations.findLastIndex((one, i) => locations.indexOf(one) === i) + 1;
@@ -142,7 +139,7 @@ function policyOf(gate: Component, site: Site): LimiterPolicy<unknown> {
   const use = site.use({ fixedWindow, leakingBucket, slidingWindowCounter, slidingWindowLog, tokenBucket });
   const { rate, per } = valueOf(gate, RATE);
   const burst = valueOf(gate, BURST);
-  const rounding = valueOf(gate, ROUNDING) === 'down' && isBuiltWith(gate, 'limitShares') ? 'down' : 'none';
+  const rounding = valueOf(gate, ROUNDING) === 'down' ? 'down' : 'none';
   const policies = {
     'token bucket': () => use.tokenBucket({ rate, per, ...defined({ burst }) }),
     'leaky bucket': () => use.leakingBucket({ rate, per, ...defined({ queue: burst }) }),
@@ -157,7 +154,7 @@ function policyOf(gate: Component, site: Site): LimiterPolicy<unknown> {
 function keyOptionOf(gate: Component, { use }: Topology): Pick<AdmittedRateOptions, 'keyOf'> {
   const per = valueOf(gate, PER);
   if (per === undefined) return {};
-  return { keyOf: use({ requestKey }).requestKey(per === 'user' && !isBuiltWith(gate, 'limitsPerUser') ? 'key' : per) };
+  return { keyOf: use({ requestKey }).requestKey(per) };
 }
 
 /** Returns the later limits: first the steps of `rate`, then the actions. They are not sorted by time. */
@@ -166,14 +163,13 @@ const changesOf = (gate: Component): readonly (readonly [at: Micros, limit: Rate
   ...actionsOn(gate, SET_LIMIT).map((one) => [valueOf(one, ACTION_AT), valueOf(one, NEW_LIMIT)] as const),
 ];
 
-/** Returns the first limit. For a legacy design, the highest one applies to the whole run. */
+/** Returns the first limit. */
 function ownLimit(gate: Component): AdmittedRateOptions['limit'] {
   const { later: _later, ...first } = valueOf(gate, RATE);
-  const all = isBuiltWith(gate, 'limitChanges') ? [first] : [first, ...changesOf(gate).map(([, limit]) => limit)];
-  const highest = all.reduce((a, b) => (b.rate / b.per > a.rate / a.per ? b : a));
-  const burst = valueOf(gate, BURST) ?? Math.max(...all.map(({ rate }) => rate));
+  if (!isBucket(gate)) return first;
+  const burst = valueOf(gate, BURST) ?? first.rate;
   // One request leaves a leaky bucket without waiting.
-  return isBucket(gate) ? { ...highest, burst: burst + Number(valueOf(gate, ALGORITHM) === 'leaky bucket') } : highest;
+  return { ...first, burst: burst + Number(valueOf(gate, ALGORITHM) === 'leaky bucket') };
 }
 
 /** `rate limit: kept` compares the admitted requests with the limiter's own settings. Any other target is a limit of its own. */
@@ -186,9 +182,7 @@ function limitCheck(subject: Subject): Check {
     targets: refsOf(subject, onlyCall(gate).to),
     ...keyOptionOf(gate, subject),
     ...(isShared(gate) && { shared: { store: refOrRefs(subject, `${gate.name}.store`) } }),
-    ...(target === 'kept' &&
-      isAdjusted(gate) &&
-      isBuiltWith(gate, 'limitChanges') && { changes: changes.toSorted((a, b) => a.at - b.at) }),
+    ...(target === 'kept' && isAdjusted(gate) && { changes: changes.toSorted((a, b) => a.at - b.at) }),
     limit: target === 'kept' ? ownLimit(gate) : (target as RateLimit),
   });
 }

@@ -6,7 +6,6 @@ import { REPLICA_CHECKS } from '../framework/replica-checks.ts';
 import { storedRows } from '../observation/state-readers.ts';
 import type { Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { namedRecords, record } from '../core/record-types.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, period, type ValueType } from '../core/value-types.ts';
@@ -104,7 +103,7 @@ const MYSQL: Preset = {
   source: 'https://dev.mysql.com/doc/refman/8.4/en/server-system-variables.html',
   values: [
     { field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' },
-    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_source_timeout', isAbsentFromOldRepros: true },
+    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_source_timeout' },
   ],
   differences: [
     'Reads see a commit while it waits for a `semi-sync` replica, as with the wait point AFTER_COMMIT.',
@@ -120,7 +119,7 @@ const MARIADB: Preset = {
   source: 'https://mariadb.com/docs/server/server-management/variables-and-modes/server-system-variables',
   values: [
     { field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' },
-    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_master_timeout', isAbsentFromOldRepros: true },
+    { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_master_timeout' },
   ],
   differences: [
     NO_SYNC_MODE,
@@ -133,8 +132,7 @@ const MARIADB: Preset = {
 const blocksCommits = (database: Component): boolean =>
   database.preset === POSTGRES.name &&
   valueOf(database, REPLICAS)?.mode !== 'async' &&
-  !asksForFailoverManager(database) &&
-  isBuiltWith(database, 'synchronousStandbyBlocks');
+  !asksForFailoverManager(database);
 
 /** The key that marks a database whose `sync` replicas are built as `semi-sync` ones. No field has this name. */
 const LACKS_SYNC = 'lacks sync';
@@ -144,9 +142,7 @@ function withProductMode(database: Component): Values {
   const { values, preset } = database;
   const replicas = valueOf(database, REPLICAS);
   const lacksMode = replicas?.mode === 'sync' && (preset === MYSQL.name || preset === MARIADB.name);
-  return lacksMode && isBuiltWith(database, 'mysqlSemiSync')
-    ? { ...values, [REPLICAS.key]: { ...replicas, mode: 'semi-sync' }, [LACKS_SYNC]: true }
-    : values;
+  return lacksMode ? { ...values, [REPLICAS.key]: { ...replicas, mode: 'semi-sync' }, [LACKS_SYNC]: true } : values;
 }
 
 function modeWarnings(database: Component): readonly Inconsistency[] {

@@ -14,7 +14,6 @@ import { phaseOf } from '../../models/client/routing.ts';
 import { sum } from '../../sim/base/collections.ts';
 import { isRecord } from '../../sim/base/objects.ts';
 import { field, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { either, mapped } from '../core/record-types.ts';
 import { ABSENT, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
@@ -44,14 +43,7 @@ export const POLICY = field(
   { default: 'round robin', synonyms: ['algorithm'] },
 );
 
-function policyOf(balancer: Component): NonNullable<typeof POLICY.fallback> {
-  const name = valueOf(balancer, POLICY);
-  if (isBuiltWith(balancer, 'distinctPolicies')) return name;
-  if (name === 'ip hash') return 'hash by client';
-  return name === 'peak ewma' ? 'least response time' : name;
-}
-
-export const hashesUsers = (component: Component): boolean => policyOf(component) === 'ip hash';
+export const hashesUsers = (component: Component): boolean => valueOf(component, POLICY) === 'ip hash';
 
 /** A map is stored as a list of pairs, because its keys are the user's names. */
 const mapOf = <T>(entry: ValueType<T>, expected: string): ValueType<readonly (readonly [string, T])[]> => ({
@@ -207,12 +199,11 @@ export function choiceOptions(
   const lightest = Math.min(...weights);
   // Slow start works by lowering a backend's weight, so it needs a policy that reads weights.
   const isWeighted = hasSlowStart || shares.size > 0;
-  const samplesByWeight = isWeighted && isBuiltWith(balancer, 'weightedSampling');
   const policies = {
     'round robin': isWeighted ? use.smoothWeightedRoundRobin : use.roundRobin,
-    'least connections': samplesByWeight ? () => use.leastConnections('weighted') : use.leastConnections,
+    'least connections': isWeighted ? () => use.leastConnections('weighted') : use.leastConnections,
     random: use.randomBackend,
-    'power of two choices': samplesByWeight ? () => use.powerOfChoices({ weighted: true }) : use.powerOfChoices,
+    'power of two choices': isWeighted ? () => use.powerOfChoices({ weighted: true }) : use.powerOfChoices,
     'least response time': () => use.peakEwma({ choices: Infinity }),
     'peak ewma': use.peakEwma,
     'ip hash': use.consistentHash,
@@ -220,10 +211,10 @@ export function choiceOptions(
     'hash by client': use.consistentHash,
   };
   // A session that lives in one instance's memory is found only if its key always leads there, whatever the policy.
-  const name = callees.some(hasLocalSessions) ? 'hash by key' : policyOf(balancer);
+  const name = callees.some(hasLocalSessions) ? 'hash by key' : valueOf(balancer, POLICY);
   // Balancers that all start at the first backend would send their requests to the same one in step.
   const rotates = name === 'round robin' && weights.length > 1;
-  const nth = rotates && isBuiltWith(balancer, 'balancerPhases') ? earlierInstances(balancer, site) + index : 0;
+  const nth = rotates ? earlierInstances(balancer, site) + index : 0;
   const pools = valueOf(balancer, ROUTES)?.map(([endpoint, names]) => [
     endpoint,
     [...new Set(names)].filter((one) => !isDrained(balancer, one)).flatMap((one) => refsOf(site, one)),

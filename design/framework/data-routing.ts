@@ -6,7 +6,6 @@ import { nextAddress } from '../../models/resilience/next-address.ts';
 import type { Policy } from '../../models/resilience/policy.ts';
 import type { CallDesign } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { cacheTierOf } from './cache-calls.ts';
 import { PREFER, ROUTING } from './call-fields.ts';
 import type { Component } from './component-type.ts';
@@ -20,9 +19,7 @@ import { refsOf, type Site } from './site.ts';
 /** Returns whether `routingPolicyOf` chooses the target of a call, instead of the caller's own routing. */
 export function hasRoutingPolicy(call: CallDesign, site: Site): boolean {
   const callee = site.components.get(call.to) as Component;
-  if (callee.type.spreadsKeys === true) return refsOf(site, call.to).length > 1;
-  if (callee.type.isLeaderless === true)
-    return isBuiltWith(callee, 'leaderlessRouting') && refsOf(site, call.to).length > 1;
+  if (callee.type.spreadsKeys === true || callee.type.isLeaderless === true) return refsOf(site, call.to).length > 1;
   if (!isSet(callee, REPLICAS)) return false;
   return (
     (valueOf(call, CALL_READ_FROM) ?? 'primary') !== 'primary' ||

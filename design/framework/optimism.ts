@@ -4,7 +4,6 @@ import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import type { BalancerRetryOn, RetryOn } from '../../models/base/retry-on.ts';
 import { withoutDeduplication } from '../../models/storage/without-deduplication.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { oneOf, yesOrNo } from '../core/value-types.ts';
 import type { Component } from './component-type.ts';
 import { groupSize } from './replication.ts';
@@ -74,7 +73,7 @@ export function finalCodesOf(
 ): { readonly finalCodes?: readonly string[] } {
   const isRetried = isSet(proxy, setting) && valueOf(proxy, setting) !== 'unreachable';
   const hasLimiter = [...components.values()].some(({ type }) => type.checks?.['rate limit'] !== undefined);
-  return hasLimiter && !isRetried && isBuiltWith(proxy, 'finalRateLimits') ? { finalCodes: ['rate-limited'] } : {};
+  return hasLimiter && !isRetried ? { finalCodes: ['rate-limited'] } : {};
 }
 
 /** Describes a proxy, which retries only on another backend. */

@@ -1,7 +1,6 @@
 /** A preset is a product's name that selects a component type together with that product's defaults. */
 import type { ComponentDesign, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 
 export interface PresetValue {
   /** A field of the type, or of the components that consume it. */
@@ -14,8 +13,6 @@ export interface PresetValue {
   readonly unless?: Field;
   /** The value applies only to a component that switches this field on. */
   readonly when?: Field;
-  /** Set if the repros of release 0.7.0 run without it. */
-  readonly isAbsentFromOldRepros?: true;
 }
 
 export interface Preset {
@@ -38,10 +35,7 @@ const isOn = (field: Field, { values }: ComponentDesign): boolean => Boolean(val
 export function defaultsFor({ values }: Preset, component: ComponentDesign): Values {
   const applied = values
     .filter(({ unless }) => unless === undefined || !isOn(unless, component))
-    .filter(({ when }) => when === undefined || isOn(when, component))
-    .filter(
-      ({ isAbsentFromOldRepros }) => isAbsentFromOldRepros !== true || isBuiltWith(component, 'laterPresetSettings'),
-    );
+    .filter(({ when }) => when === undefined || isOn(when, component));
   return Object.fromEntries(
     applied.map(({ field, text }) => [field.key, field.keywords?.[text] ?? field.type.parse(text)]),
   );

@@ -4,7 +4,6 @@ import { failoverOperator } from '../../models/replication/failover-operator.ts'
 import type { ReplicaProtocol } from '../../models/replication/replica-protocol.ts';
 import type { CallDesign } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { upTo } from '../core/limits.ts';
 import { ABSENT, FOREVER, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
@@ -200,7 +199,7 @@ export function replicationOptions(component: Component, site: Site, serviceTime
     startsAt + 3 * roundTripOf(component, site) >= WARM_UP ||
     (hasOperator(component) && startsAt >= valueOf(component, FAILOVER));
   return {
-    ...(startsLate && isBuiltWith(component, 'immediatePrimary') && { startsAtOnce: true }),
+    ...(startsLate && { startsAtOnce: true }),
     ...semiSyncOptions(component),
     ...defined({
       replicaTimeout: givenValue(component, REPLICA_TIMEOUT),

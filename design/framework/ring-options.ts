@@ -8,7 +8,6 @@ import { timestamps } from '../../models/versioning/timestamps.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { ms, s, type Micros } from '../../sim/index.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { isBuiltWith } from '../core/legacy.ts';
 import { FOREVER } from '../core/special-values.ts';
 import { actionsOn, SCALE } from './actions.ts';
 import type { Component } from './component-type.ts';
@@ -109,7 +108,7 @@ function speculationOf(store: Component): Micros | 'always' | 'p99' {
   const given = givenValue(store, SPECULATIVE_RETRY);
   const repair = valueOf(store, READ_REPAIR);
   if (given !== undefined) return given;
-  if (!isBuiltWith(store, 'ringReadRepair') || repair === 'background') return 'always';
+  if (repair === 'background') return 'always';
   // A read of one replica repairs nothing.
   const reliesOnRepair = repair === 'yes' && (isSet(store, READ_REPAIR) || valueOf(store, ANTI_ENTROPY) >= FOREVER);
   return valueOf(store, SPECULATIVE_RETRY) ?? (sizeOf(store, READ_QUORUM) > 1 || reliesOnRepair ? 'always' : 'p99');
@@ -125,10 +124,8 @@ function placementOptions(store: Component, topology: Topology) {
     nodes,
     ...(membersOf(store) < nodes.length && { members: nodes.slice(0, membersOf(store)).map(({ id }) => id) }),
     ...defined({
-      zones: byNode((location) =>
-        !isBuiltWith(store, 'ringPlacement') ? Object.values(location).join() : location.zone,
-      ),
-      regions: spansRegions(store) && isBuiltWith(store, 'ringPlacement') ? byNode(({ region }) => region) : undefined,
+      zones: byNode(({ zone }) => zone),
+      regions: spansRegions(store) ? byNode(({ region }) => region) : undefined,
     }),
     replicas: replicasOf(store),
     virtualNodes: valueOf(store, VIRTUAL_NODES),
@@ -161,8 +158,7 @@ function timeoutsOf(store: Component, site: Site, operation: Field<Micros | unde
 const intervalOf = (store: Component, interval: Field<Micros>): Micros | 'never' =>
   valueOf(store, interval) < FOREVER ? valueOf(store, interval) : 'never';
 
-export const handsOff = (store: Component): boolean =>
-  isSloppy(store) || (valueOf(store, HINTS) && isBuiltWith(store, 'ringMaintenance')) || isScaled(store);
+export const handsOff = (store: Component): boolean => isSloppy(store) || valueOf(store, HINTS) || isScaled(store);
 
 function maintenanceOptions(store: Component) {
   const { rate, per } = valueOf(store, STREAMING_RATE);
@@ -197,7 +193,7 @@ function sharedOptions(store: Component, site: Site) {
     ...(reads.timeout !== writes.timeout && { readTimeout: reads.timeout }),
     ...(reads.maxWait !== writes.maxWait && { maxReadWait: reads.maxWait }),
     ...defined({ serviceTime: valueOf(store, OPERATION_TIME) }),
-    ...(isBuiltWith(store, 'ringMaintenance') && maintenanceOptions(store)),
+    ...maintenanceOptions(store),
   } as const;
 }
 

@@ -17,7 +17,6 @@
  * A crash loses all state: health data, counts, sessions and in-flight requests. For redundancy, give clients two load
  * balancers (active-active) or use a virtual IP address (active-passive, see vrrp.ts).
  */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import {
   assert,
   CallError,
@@ -247,8 +246,7 @@ class BalancerBehaviour<P, S> {
         request.error = request.error?.definite === false ? (indefinite(error) as CallError) : error;
         if (isFinal) throw request.error;
         request.tried.push(chosen);
-        const retryOn =
-          !hasChange(ctx.behaviour, 'balancerSparesWrites') && this.retryOn === 'read errors' ? 'errors' : this.retryOn;
+        const { retryOn } = this;
         const isRepeatable = error.definite || this.idempotent.has(message) || isRepeatedOn(retryOn, error, payload);
         if (!isRepeatable || !isRetriedOn(retryOn, error, payload) || !this.mayRetry(request, ctx)) throw request.error;
       }

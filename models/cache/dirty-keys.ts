@@ -10,7 +10,6 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { hasChange, type Behaviour } from '../../sim/base/behaviour.ts';
 import { assert, type Context, type DiskView, type Flow } from '../../sim/index.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 
@@ -126,7 +125,7 @@ export class DirtyKeys {
     if (state.compacting) ctx.spawn(dropOther(state.generation, ctx));
   }
 
-  recovered(disk: DiskView, behaviour: Behaviour): DirtyState {
+  recovered(disk: DiskView): DirtyState {
     const logs = [disk.log<JournalRecord>(journalName(0)), disk.log<JournalRecord>(journalName(1))] as const;
     // Generation 0 has no commit marker. It is used unless a later generation is complete.
     let best: readonly JournalRecord[] = logs[0];
@@ -147,7 +146,7 @@ export class DirtyKeys {
       } else {
         dirty.set(record.key, { value: record.value, number: record.number });
         // A compaction copies the keys in the order in which they became dirty, so the last number need not be the highest.
-        next = Math.max(hasChange(behaviour, 'uniqueWriteNumbers') ? next : 0, record.number + 1);
+        next = Math.max(next, record.number + 1);
       }
     }
     const other = best === logs[0] ? logs[1] : logs[0];

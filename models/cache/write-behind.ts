@@ -151,7 +151,7 @@ export function writeBehind<S>(
     role: options.role ?? 'cache',
     vocabulary: { activities: ['flushing'], state: ['table', 'dirty', 'failed'], hidden: ['policy', 'took'] },
     init: (ctx) => behaviour.initial({ dirty: new Map(), next: 1, generation: 0, records: 0, compacting: false }, ctx),
-    recover: (disk, ctx) => behaviour.initial(behaviour.keys.recovered(disk, ctx.behaviour), ctx),
+    recover: (disk, ctx) => behaviour.initial(behaviour.keys.recovered(disk), ctx),
     start(state, ctx) {
       behaviour.keys.booted(state, ctx);
       ctx.setTimer('flush', behaviour.every);

@@ -7,7 +7,6 @@
  * later. A replica that has been down for longer than the hint window gets no hints and depends on repair. Hints count
  * towards the level only at ANY.
  */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { CallError, copyOf, reject, type Flow, type Micros } from '../../sim/index.ts';
 import { durable } from '../storage/commit-log.ts';
 import { ownersOf, requireServing, spendServiceTime } from '../dynamo/dynamo-state.ts';
@@ -74,7 +73,7 @@ function* replicate(request: RowWrite, copy: RowCopy, settings: CassandraSetting
     try {
       yield* gather([...asks, ...hints], 1, maxWait, ctx);
     } catch (error) {
-      if (!(error instanceof CallError) || !hasChange(ctx.behaviour, 'hintsAtLevelAny')) throw error;
+      if (!(error instanceof CallError)) throw error;
       if (!live.some((node) => node !== ctx.self.id && hint(node, copy, settings, ctx))) throw error;
       yield* durable(settings, ctx);
     }

@@ -1,5 +1,4 @@
 /** Client-side selection among several targets. */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { CallError, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
 import type { CallScope } from '../resilience/policy.ts';
 import { targetedCall, type TargetedCall } from '../resilience/targeted-call.ts';
@@ -25,11 +24,11 @@ export const ROUTINGS = ['rotate', 'random', 'sticky', 'in-order', 'failover'] a
  */
 export const phaseOf = (nth: number): number => (nth * 0.618_033_988_75) % 1;
 
-type Caller = Pick<Context, 'self' | 'behaviour'>;
+type Caller = Pick<Context, 'self'>;
 
 /** Returns the position of a node among the instances of its component: 2 for `api.3`, and 0 for `api`. */
-export function instanceIndex({ self, behaviour }: Caller): number {
-  const suffix = !hasChange(behaviour, 'staggeredInstances') ? null : /\.([1-9]\d*)$/.exec(self.id);
+export function instanceIndex({ self }: Caller): number {
+  const suffix = /\.([1-9]\d*)$/.exec(self.id);
   return suffix === null ? 0 : Number(suffix[1]) - 1;
 }
 

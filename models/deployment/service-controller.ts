@@ -8,7 +8,6 @@
  * cut off, and acts only on processes that hang. The kubelet runs on the instance's machine, so it can tell those from a
  * network failure, and kill them.
  */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { CallError, defineModel, ms, reject, s } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, Measured, Micros, NodeRef, Op } from '../../sim/index.ts';
 import { succeeds } from '../base/attempt.ts';
@@ -195,7 +194,7 @@ class Controller {
         state.inFlight += report.inFlight ?? 0;
       }
       if (one.responds || ctx.processOf(this.server(i)).status() !== 'ended') delete one.downSince;
-      else if (one.hasStarted && hasChange(ctx.behaviour, 'silentMachinesWithdrawn')) {
+      else if (one.hasStarted) {
         one.downSince ??= ctx.clock.monotonic;
         one.hasStarted = ctx.clock.monotonic - one.downSince < NODE_GRACE;
       }

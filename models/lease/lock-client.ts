@@ -1,5 +1,4 @@
 /** A client of the replicated lock service. It acquires and releases a lock through any of the servers. */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import {
   CallError,
   ConfigError,
@@ -94,7 +93,7 @@ export class LockClient {
         return yield* call(this.service[(first + i) % length] as NodeRef<LockProtocol>);
       } catch (error) {
         const isElsewhere = error instanceof CallError && (!error.definite || error.code === 'not-leader');
-        if (isElsewhere && error.kind === 'timeout' && hasChange(ctx.behaviour, 'lockServerRotation'))
+        if (isElsewhere && error.kind === 'timeout')
           ctx.update((state) => (state.lockServer = (first + i + 1) % length));
         if (!isElsewhere || i + 1 >= length) throw error;
       }

@@ -30,7 +30,6 @@ import { copyOf, defineModel, ms, reject, type Actor, type Flow, type Micros } f
 import type { ClockName } from '../base/clock-option.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { signalBefore } from '../base/wait-for-signal.ts';
 import { deadLetter, forwardDeadLetters } from './dead-letters.ts';
@@ -269,12 +268,11 @@ function measureLength(state: QueueState, capacity: number, ctx: QueueContext): 
 
 /**
  * Wakes only as many waiting receives as there are messages to deliver. All wake if one of them may be a duplicate, which
- * gets the response of its twin, and in the repros of 0.6.0.
+ * gets the response of its twin.
  */
 function wakeConsumers(ctx: QueueContext): void {
   const index = indexOf(ctx.self);
-  if (!hasChange(ctx.behaviour, 'selectiveWakeUps') || ctx.clock.monotonic <= index.overlapsUntil)
-    return ctx.signal(ARRIVED);
+  if (ctx.clock.monotonic <= index.overlapsUntil) return ctx.signal(ARRIVED);
   ctx.signalWhile(ARRIVED, () => {
     const { ready, broken } = ctx.state;
     return broken || index.firstFree(ready) < ready.length;

@@ -1,5 +1,4 @@
 /** Leader election: a replica becomes primary after a timeout (naive failover) or by a majority vote. */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { reject, type Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { writeQuorum } from './in-sync-members.ts';
@@ -33,7 +32,6 @@ export function onElectionTimeout(state: ReplicaState, settings: ReplicaSettings
  * entries that look alike, and their logs would never converge.
  */
 function nextOwnTerm(term: number, { nodes }: ReplicaSettings, ctx: ReplicaContext): number {
-  if (!hasChange(ctx.behaviour, 'ownTerms')) return term + 1;
   const rank = nodes.findIndex(({ id }) => id === ctx.self.id);
   return term + 1 + ((rank - (term % nodes.length) + nodes.length) % nodes.length);
 }
@@ -138,8 +136,8 @@ function castVote(
  * Returns the number of votes that a candidate needs. The voters must overlap every write quorum, so that one of them
  * has each acknowledged update. For `semi-sync` with five or more nodes, that takes more than a majority.
  */
-function electionQuorum({ replication, nodes, majority }: ReplicaSettings, ctx: ReplicaContext): number {
-  if (replication === 'async' || !hasChange(ctx.behaviour, 'safeMajority')) return majority;
+function electionQuorum({ replication, nodes, majority }: ReplicaSettings): number {
+  if (replication === 'async') return majority;
   return Math.max(majority, nodes.length - writeQuorum(replication, nodes.length) + 1);
 }
 
@@ -153,7 +151,7 @@ export function onVoted(state: ReplicaState, vote: Vote, settings: ReplicaSettin
   const wanted = state.trial ? state.term + 1 : state.term;
   if (state.role !== 'candidate' || vote.trial !== state.trial || vote.asked !== wanted || !vote.granted) return;
   if (!state.votes.includes(vote.from)) state.votes.push(vote.from);
-  if (state.votes.length < electionQuorum(settings, ctx)) return;
+  if (state.votes.length < electionQuorum(settings)) return;
   if (state.trial) stand(state, settings, ctx);
   else becomePrimary(state, settings, ctx);
 }

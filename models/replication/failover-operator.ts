@@ -22,7 +22,6 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import {
   ConfigError,
   checkOptions,
@@ -291,8 +290,7 @@ function* watch(settings: Settings, ctx: OperatorContext): Flow {
 function* endOutage(heard: readonly ReplicaStatus[], outage: Micros, settings: Settings, ctx: OperatorContext): Flow {
   const isDue = outage >= settings.silence;
   if (!isDue && outage < RESUME_AFTER) return;
-  const mayResume = settings.replication !== undefined && (!isDue || hasChange(ctx.behaviour, 'resumedPrimaries'));
-  const restarted = mayResume ? restartedPrimary(heard, settings, ctx.state) : undefined;
+  const restarted = settings.replication === undefined ? undefined : restartedPrimary(heard, settings, ctx.state);
   if (restarted !== undefined) yield* failOver(settings, ctx, restarted, true);
   else if (isDue) yield* failOver(settings, ctx);
 }

@@ -1,5 +1,4 @@
 /** Log shipping: the primary's appends, the replicas' responses, and the commit rule. */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { copyOf, type Flow } from '../../sim/index.ts';
 import { replicatedIndex } from './in-sync-members.ts';
 import { sendTail, conflictingTail } from './lost-tail.ts';
@@ -67,23 +66,16 @@ function appendTo(
   if (!isProbe) peer.next = first + entries.length;
 }
 
-/** Returns whether a replica rejects the appends of an older term. It is false only in the repros of earlier releases. */
-const isFenced = ({ failover }: ReplicaSettings, ctx: ReplicaContext): boolean =>
-  failover !== 'quorum' || hasChange(ctx.behaviour, 'safeMajority');
-
 /** Handles an append or a heartbeat from a primary. */
 export function onAppend(state: ReplicaState, message: Append, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (state.broken) return;
-  const stale = isStale(state, message, settings, ctx);
-  if (stale && (isFenced(settings, ctx) || state.role === 'primary')) {
+  if (isStale(state, message, settings, ctx)) {
     answer(state, message, undefined, settings, ctx);
     return;
   }
-  if (!stale) {
-    if (message.term > state.term) followTerm(state, message.term, settings, ctx);
-    becomeReplica(state, message.primary, settings, ctx);
-    state.heardAt = ctx.clock.monotonic;
-  }
+  if (message.term > state.term) followTerm(state, message.term, settings, ctx);
+  becomeReplica(state, message.primary, settings, ctx);
+  state.heardAt = ctx.clock.monotonic;
   const lost = conflictingTail(state, message, settings);
   if (lost.length > 0) {
     ctx.spawn(sendTail(lost, message, settings, ctx));
@@ -101,8 +93,8 @@ export function onAppend(state: ReplicaState, message: Append, settings: Replica
 }
 
 /**
- * Returns whether an append comes from an outdated primary. In the repros of earlier releases, two naive primaries can
- * share a term. The one listed first then wins.
+ * Returns whether an append comes from an outdated primary. Two naive primaries can share a term if an operator has
+ * promoted one of them. The one listed first then wins.
  */
 function isStale(state: ReplicaState, message: Append, settings: ReplicaSettings, ctx: ReplicaContext): boolean {
   if (message.term !== state.term || state.role !== 'primary') return message.term < state.term;
@@ -114,7 +106,7 @@ function isStale(state: ReplicaState, message: Append, settings: ReplicaSettings
 function* confirm(message: Append, matched: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   yield* onDisk(settings, ctx);
   const state = ctx.state;
-  if (state.term === message.term || !isFenced(settings, ctx)) answer(state, message, matched, settings, ctx);
+  if (state.term === message.term) answer(state, message, matched, settings, ctx);
 }
 
 function answer(

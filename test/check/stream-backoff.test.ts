@@ -33,10 +33,7 @@ const CHECKS = {
 const PARTITION = partitionOneWay({ from: ['api'], to: ['monitor'], at: '2.95s', for: '3.25s' });
 
 /** The monitor regards the server as down from the partition until `blindUntil`, in seconds. */
-function runOf(
-  check,
-  { blindUntil = 0, duration = '15s', links, timeout = '100ms', faults = [PARTITION], behaviour } = {},
-) {
+function runOf(check, { blindUntil = 0, duration = '15s', links, timeout = '100ms', faults = [PARTITION] } = {}) {
   const scenario = defineScenario({
     name: 'backoff',
     question: 'Does the monitor see the server again?',
@@ -71,7 +68,7 @@ function runOf(
     checks: () => [check],
     expect: holds(),
   });
-  return inOwnTurn(() => run(scenario, { faults, behaviour }));
+  return inOwnTurn(() => run(scenario, { faults }));
 }
 
 const statusOf = async (...given) => (await runOf(...given)).verdicts[0].status;
@@ -80,10 +77,6 @@ describe.each(Object.entries(CHECKS))('%s', (_name, check) => {
   test('counts from the retransmission', async () => {
     expect(await statusOf(check())).toBe('held');
     expect(await statusOf(check(), { blindUntil: 11 })).toBe('violated');
-  });
-
-  test('counts from the fault in a repro of 0.8.0', async () => {
-    expect(await statusOf(check(), { behaviour: 8 })).toBe('violated');
   });
 
   test('is undecided if the run ends during the backoff', async () => {

@@ -5,7 +5,6 @@ import { s } from '../../sim/base/time.ts';
 import { DEFAULT_CHECKS } from '../../sim/check/core/default-checks.ts';
 import { SIMULATION_GAP } from '../../sim/check/core/gaps.ts';
 import { SET_UP_PROBLEMS } from '../../sim/check/core/set-up-problems.ts';
-import { Behaviour } from '../../sim/base/behaviour.ts';
 import { START_UP_FAILURE } from '../../sim/check/core/start-up.ts';
 import { steadyStateRules } from '../../sim/check/steady-state/steady-state.ts';
 import { RequiredRecovery } from '../../sim/run/required-recovery.ts';
@@ -40,7 +39,6 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
   const world = {
     guards,
     nodes: [{ id: 'api', actor: { spec } }],
-    behaviour: Behaviour.current,
     network: { dead: { usesWeb: when('web', true), afterCrashes: [], dueAt: () => when('probing', s(60)) ?? 0 } },
     conditions: { extension: when('extended', { by: s(5) }) },
   };

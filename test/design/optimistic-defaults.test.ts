@@ -1,7 +1,7 @@
 /** No default makes a design pass without a warning that the real system would fail. */
 import { describe, expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
-import { replay, reproOf, run } from '../../sim/index.ts';
+import { run } from '../../sim/index.ts';
 import { counterOf, designOf, runLines, statusesOf, successRate, type DesignLines } from '../support/run-design.ts';
 
 const runWith = (lines: DesignLines, params: Record<string, string>) =>
@@ -92,14 +92,6 @@ describe('a load balancer', () => {
     const result = runLines(retrying(0));
     expect([statusesOf(result), counterOf(result, 'front', 'retried')]).toEqual([['violated'], 0]);
     expect(statusesOf(runLines(retrying(3)))).toEqual(['held']);
-  });
-
-  test('retries every error in a repro of 0.4.0', () => {
-    const scenario = scenarioOf(designOf(proxied('load balancer', '0%')));
-    const recorded = run(scenario, { seed: '1', params: { 'front.retry-on': 'errors' } });
-    const repro = { ...reproOf(recorded, { file: 'design.yaml' }), params: {} };
-    expect(replay(scenario, { ...repro, engine: '0.4.0' }).outcome).toBe('identical');
-    expect(replay(scenario, repro).result.status).toBe('violated');
   });
 
   test('causes no warning if the check would hold without its retries', () => {

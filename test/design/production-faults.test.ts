@@ -62,19 +62,16 @@ test.each([
   'postgres-sync-standby',
   'kafka-restart-in-session',
   'conflicts-hide-outage',
-])('%s is violated, and holds in the repros of 0.7.0 @slow', (name) => {
-  expect([simulate(name).status, simulate(name, { behaviour: 7 }).status]).toEqual(['violated', 'held']);
+])('%s is violated @slow', (name) => {
+  expect(simulate(name).status).toBe('violated');
 });
 
 test.each([
   ['quick-restart', 'q1'],
   ['passed-on-reset', 'passed-on-reset'],
   ['majority-start', '1'],
-])('%s holds, and is violated in the repros of 0.7.0', (name, seed) => {
-  expect([simulate(name, { seed }).status, simulate(name, { seed, behaviour: 7 }).status]).toEqual([
-    'held',
-    'violated',
-  ]);
+])('%s holds', (name, seed) => {
+  expect(simulate(name, { seed }).status).toBe('held');
 });
 
 test('outlier detection as in Envoy counts the errors that a server passes on', () => {
@@ -229,7 +226,6 @@ describe('SQS', () => {
     const dead = (options) => total(simulate('sqs-redrive-default', options), 'jobs', 'queue.dead-lettered');
     expect(dead()).toBe(0);
     expect(dead({ edits: [['duration: 9s', 'duration: 14s']] })).toBeGreaterThan(0);
-    expect(dead({ behaviour: 7 })).toBeGreaterThan(0);
   });
 
   test('warns above the quota of a FIFO queue', () => {

@@ -51,10 +51,6 @@ describe.each(TYPES)('%s', (type) => {
       expect(violated(store, faults)).toEqual([]);
     });
 
-    test('except in a repro of 0.8.0', () => {
-      expect(run(scenarioFor(store), { seed: 'fixed', faults, behaviour: 8 }).status).toBe('violated');
-    });
-
     test('on a replica that has restarted', () => {
       expect(violated(store, [...faults, crash({ node: 'db.3', at: '5800ms', for: '50ms' })])).toEqual([]);
     });
@@ -94,5 +90,5 @@ components:
 faults:
   - { partition: [[east, db.1, db.2], [west, db.3]], at: 0s, for: 4s }
 checks: { convergence: within 5s }`;
-  expect([runDesign(design).status, runDesign(design, { behaviour: 8 }).status]).toEqual(['held', 'violated']);
+  expect(runDesign(design).status).toBe('held');
 });

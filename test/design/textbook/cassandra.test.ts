@@ -109,21 +109,3 @@ test.each([
 ])('`%s` is an error', (fields, name) => {
   expect(errorsIn(cassandra(fields, 'availability: 90%'))).toEqual([expect.stringContaining(`components.db.${name}`)]);
 });
-
-test('a repro of 0.6.0 builds the same ring as that release', () => {
-  const text = `
-duration: 10s
-components:
-  u: { type: clients, rate: 50/s, reads: 50%, keys: 10, calls: db }
-  db: { type: cassandra, instances: 6, hinted handoff: yes }
-faults: [{ partition: [[db.1, db.2, db.3], [db.4, db.5, db.6]], at: 3s, for: 3s }]
-checks: { reads: never stale, writes: never lost }`;
-  expect(simulate(text, { seed: 'a', legacyDesigns: true }).digest).toBe('edcec6c459d0b6d1');
-});
-
-test('in a repro of 0.6.0, the parameter `sloppy-quorum` selects a variant of `hinted handoff`', () => {
-  const digestOf = (hints, params) =>
-    simulate(ring(`dynamo, nodes: 5, hinted handoff: ${hints}`, 'availability: 90%'), { params, legacyDesigns: true })
-      .digest;
-  expect(digestOf('yes | no', { 'db.sloppy-quorum': 'no' })).toBe(digestOf('no', {}));
-});

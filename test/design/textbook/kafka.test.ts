@@ -3,7 +3,6 @@ import { describe, expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import { summariseRun } from '../../../reports/index.ts';
 import { baselineRun, faultImpact, singleFaults } from '../../../sim/experiment/weak-points.ts';
-import { run } from '../../../sim/index.ts';
 import { nemesisOf } from '../../../sim/run/topology-of.ts';
 import { BOTH_WAYS, errorsIn, simulate, statusOf, total } from './yaml.ts';
 
@@ -240,11 +239,4 @@ test.each([
   ['group', 'max attempts: 1, dead letter queue: mail', 'dead letter queue'],
 ])('a %s with `%s` is rejected', (key, fields, field) => {
   expect(errorsIn(design({ [key]: fields }))).toEqual([`components.${key}.${field}`]);
-});
-
-test('a repro of 0.6.0 keeps its digest @slow', () => {
-  const more = 'copier: { type: consumer group, source: log }';
-  const faults = '{ zone outage: a, at: 2s, for: 2s }, { crash: group.1, at: 5s, for: 1s }';
-  const old = scenario({ log: 'zones: [a, b, c]', group: 'instances: 2', more, faults });
-  expect(run(old, { seed: 'a', legacyDesigns: true }).digest).toBe('a3b97ede6e058f69');
 });

@@ -112,8 +112,8 @@ test.each([
   'type: rate limiter, rate: 1000/s, calls: api',
   'type: server, calls: api',
   'type: server, calls: { api: { prefer: same zone } }',
-])('the instances of `%s` do not rotate in step, except in old repros', (front) => {
-  expect([true, false].map((legacyDesigns) => simulate(rotating(front), { legacyDesigns }).status)).toEqual(BOTH_WAYS);
+])('the instances of `%s` do not rotate in step', (front) => {
+  expect(statusOf(rotating(front))).toBe('held');
 });
 
 test('load balancers are not in step after their callee has grown', () => {
@@ -122,21 +122,4 @@ test('load balancers are not in step after their callee has grown', () => {
   expect(operations.filter((one) => one.completedAt - one.invokedAt > 300_000).length).toBeLessThan(
     operations.length / 10,
   );
-});
-
-test('balancers, limiters and caches in an old repro keep the digest of 0.6.0', () => {
-  const text = `
-duration: 5s
-components:
-  users: { type: clients, users: 20, think time: 200ms, reads: 70%, keys: 5, calls: edge }
-  edge: { type: load balancer, instances: 2, calls: sticky }
-  sticky: { type: load balancer, instances: 2, policy: ip hash, calls: gate }
-  gate: { type: rate limiter, rate: 9/s, per: user, algorithm: sliding window counter, counters: shared, instances: 2, zones: [a, b], calls: lb }
-  lb: { type: load balancer, instances: 2, policy: least connections, weights: { api: 3, other: 1 }, calls: [api, other] }
-  api: { type: server, instances: 2, calls: [other, redis, db] }
-  other: { type: server, instances: 3 }
-  redis: { type: redis, instances: 2, single flight: yes }
-  db: { type: kv store, service time: 10ms }
-checks: { rate limit: kept }`;
-  expect(simulate(text, { legacyDesigns: true }).digest).toBe('6d64722993b7a78a');
 });

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
 import { COMPONENT_TYPES } from '../../../design/language/component-types.ts';
-import { parseRepro, reproOf } from '../../../sim/index.ts';
 import { simulate } from './yaml.ts';
 
 test('every preset is a synonym of its type, and has valid values', () => {
@@ -30,19 +29,8 @@ test.each([
   expect(['lost', 'pending', 'deadLettered'].filter((one) => row[one] > 0)).toEqual([state]);
 });
 
-test('an old repro reads a product as its neutral type', () => {
-  expect(simulate(poisoned('sqs'), { legacyDesigns: true }).digest).toBe(simulate(poisoned('queue')).digest);
-});
-
 test('`kill` spares the machine, and keeps the parameter of its target', () => {
   const text = `${poisoned('queue')}\nfaults: [{ kill: crew | jobs, at: 2s, for: 1s }]`;
   const params = { 'faults.0.crash': 'jobs' };
   expect(simulate(text, { params })).toMatchObject({ params, schedule: [{ kind: 'kill', node: 'jobs' }] });
-  expect(simulate(text, { params, legacyDesigns: true }).schedule).toMatchObject([{ kind: 'crash', node: 'jobs' }]);
-});
-
-test.each([{}, { Node: '22' }])('a repro of 0.6.0 that uses %j gets the models of that release', (uses) => {
-  const repro = { ...reproOf(simulate(poisoned('queue'))), uses };
-  expect(parseRepro(repro).legacyDesigns).toBeUndefined();
-  expect(parseRepro({ ...repro, engine: '0.6.0' }).legacyDesigns).toBe(true);
 });

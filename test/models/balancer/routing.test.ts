@@ -12,8 +12,8 @@ import { rejectedField, repeat, Rig } from '../rig.ts';
 const LOST = reject('lost', 'lost', undefined, false);
 
 /** The backends are a, b, c and d. The default policy takes the first candidate, and records what it was given. */
-function balancing(configure = {}, worldOptions = {}) {
-  const rig = new Rig(worldOptions);
+function balancing(configure = {}) {
+  const rig = new Rig();
   const stubs = Object.fromEntries([...'abcd'].map((id) => [id, rig.stub(id)]));
   const refs = (ids) => [...ids].map((id) => stubs[id].ref);
   const seen = { inits: [], picks: [], endings: [] };
@@ -280,13 +280,11 @@ describe('a virtual address', () => {
 });
 
 test.each([
-  ['read errors', 'write', {}, 'error'],
-  ['read errors', 'read', {}, 'b'],
-  ['rejections', 'read', {}, 'error'],
-  ['read errors', 'write', { legacyBehaviour: true }, 'b'],
-  ['rejections', 'read', { legacyBehaviour: true }, 'error'],
-])('with retryOn: %s, the error of a %s in a world with %j ends at %s', (retryOn, op, worldOptions, result) => {
-  const { route, fail } = balancing({ retryOn }, worldOptions);
+  ['read errors', 'write', 'error'],
+  ['read errors', 'read', 'b'],
+  ['rejections', 'read', 'error'],
+])('with retryOn: %s, the error of a %s ends at %s', (retryOn, op, result) => {
+  const { route, fail } = balancing({ retryOn });
   fail('a', 'error');
   expect(route({ op })).toBe(result);
 });

@@ -6,8 +6,8 @@ import { repeat, Rig } from '../rig.ts';
 import { storeOn } from './stores.ts';
 
 /** The cache flushes every 100 ms. */
-function behind(configure = {}, nodeOptions = {}, worldOptions = {}) {
-  const rig = new Rig(worldOptions);
+function behind(configure = {}, nodeOptions = {}) {
+  const rig = new Rig();
   const store = storeOn(rig, { k: 1 });
   const options = typeof configure === 'function' ? configure(store.ref) : configure;
   const front = rig.node(
@@ -241,22 +241,16 @@ describe('the journal', () => {
     expect(store.data).toEqual({ k: 1, a: 1, b: 0 });
   });
 
-  test.each([
-    [undefined, 'latest'],
-    [7, 1_001],
-  ])(
-    'with behaviour %s, a write during a flush after a compaction and a restart leaves %s @slow',
-    (behaviour, value) => {
-      const setting = behind({ journal: true }, {}, { behaviour });
-      const { rig, store, front, put, start } = setting;
-      fill(setting, 1_003);
-      rig.restart(front);
-      Object.assign(store, { failure: undefined, delay: 10 });
-      repeat(1_000, () => put(0, 'b'));
-      rig.wait(105);
-      put('latest', 'a');
-      rig.wait(500);
-      expect([store.data.a, start('get', { key: 'a' }).value.value]).toEqual([value, value]);
-    },
-  );
+  test('keeps a write during a flush after a compaction and a restart @slow', () => {
+    const setting = behind({ journal: true });
+    const { rig, store, front, put, start } = setting;
+    fill(setting, 1_003);
+    rig.restart(front);
+    Object.assign(store, { failure: undefined, delay: 10 });
+    repeat(1_000, () => put(0, 'b'));
+    rig.wait(105);
+    put('latest', 'a');
+    rig.wait(500);
+    expect([store.data.a, start('get', { key: 'a' }).value.value]).toEqual(['latest', 'latest']);
+  });
 });

@@ -138,12 +138,7 @@ interface Ask {
  * Runs n1 … n3 in the east and n4 … n6 in the west, with three replicas in each data centre, and returns their final
  * states.
  */
-function stored(
-  script: (ask: Ask) => Flow,
-  options: Partial<CassandraOptions> = {},
-  faults: readonly Fault[] = [],
-  legacyDesigns = false,
-) {
+function stored(script: (ask: Ask) => Flow, options: Partial<CassandraOptions> = {}, faults: readonly Fault[] = []) {
   const states = statesAfter<CassandraState, CassandraProtocol>({
     duration: s(6),
     place(world, nodes) {
@@ -156,7 +151,6 @@ function stored(
     },
     script: (told) => script(asking(told)),
     faults,
-    legacyDesigns,
   });
   return [...states.values()];
 }
@@ -261,17 +255,14 @@ describe('the store', () => {
     expect(said).toEqual(['unavailable', 'ok', 'c']);
   });
 
-  test.each([
-    ['succeeds with a hint', false, 'ok'],
-    ['fails in a repro of 0.6.0', true, 'no-quorum?'],
-  ])('a write at ANY whose replicas all time out %s', (_, legacyDesigns, expected) => {
+  test('a write at ANY whose replicas all time out succeeds with a hint', () => {
     const said = [];
     const script = function* (ask) {
       yield* ask.until(ms(500));
       said.push(yield* ask.write(1, 'a', 'ANY'));
     };
-    stored(script, { strategy: west }, [apart(ms(400), s(4))], legacyDesigns);
-    expect(said).toEqual([expected]);
+    stored(script, { strategy: west }, [apart(ms(400), s(4))]);
+    expect(said).toEqual(['ok']);
   });
 
   test('delivers hints to replicas that return within the hint window', () => {

@@ -29,17 +29,10 @@ export interface ReportedStore<P> {
   readonly place: (world: WorldBuilder, nodes: readonly NodeRef<P>[]) => void;
   readonly script: (told: Reported<P>) => Flow;
   readonly faults: readonly Fault[];
-  readonly legacyDesigns?: boolean;
 }
 
 /** Returns the final state of each node that is up at the end of the run. */
-export function statesAfter<S, P>({
-  duration,
-  place,
-  script,
-  faults,
-  legacyDesigns,
-}: ReportedStore<P>): ReadonlyMap<string, S> {
+export function statesAfter<S, P>({ duration, place, script, faults }: ReportedStore<P>): ReadonlyMap<string, S> {
   const states = new Map<string, S>();
   const problems: unknown[] = [];
   const scenario = defineScenario({
@@ -72,7 +65,7 @@ export function statesAfter<S, P>({
     expect: holds(),
     recovery: false,
   });
-  run(scenario, { seed: 'script', legacyDesigns });
+  run(scenario, { seed: 'script' });
   expect(problems).toEqual([]);
   return states;
 }

@@ -4,7 +4,7 @@ import { run } from '../../../sim/index.ts';
 import { SignalOp } from '../../../sim/world/call.ts';
 import { designIn } from '../../design/small-designs.ts';
 
-function outcomeOf(ordered, concurrency, options = {}) {
+function wakeUpsOf(ordered, concurrency) {
   const design = designIn(`question: Do idle workers cost time?
 duration: 3s
 components:
@@ -14,21 +14,13 @@ components:
 checks: { messages: never lost, queue delay: p99 <= 500ms }`);
   const signalled = jest.spyOn(SignalOp.prototype, 'signalled');
   try {
-    const { verdicts } = run(scenarioOf(design), { reruns: false, ...options });
-    return { verdicts, wakeUps: signalled.mock.calls.length };
+    run(scenarioOf(design), { reruns: false });
+    return signalled.mock.calls.length;
   } finally {
     signalled.mockRestore();
   }
 }
 
-test.each(['no', 'yes'])(
-  'a message wakes one idle worker, and waits as long as if all woke (ordered: %s)',
-  (ordered) => {
-    const few = outcomeOf(ordered, 4);
-    const many = outcomeOf(ordered, 40);
-    const allWoken = outcomeOf(ordered, 40, { legacyDesigns: true });
-    expect(many.wakeUps).toBeLessThan(1.2 * few.wakeUps);
-    expect(allWoken.wakeUps).toBeGreaterThan(10 * many.wakeUps);
-    expect(many.verdicts).toEqual(allWoken.verdicts);
-  },
-);
+test.each(['no', 'yes'])('a message wakes one idle worker (ordered: %s)', (ordered) => {
+  expect(wakeUpsOf(ordered, 40)).toBeLessThan(1.2 * wakeUpsOf(ordered, 4));
+});
