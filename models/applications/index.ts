@@ -59,4 +59,3 @@ export {
   type WarehouseProtocol,
   type WarehouseState,
 } from './warehouse.ts';
-export * from './deprecated.ts';

@@ -42,4 +42,3 @@ export {
 export type { ArchiveProtocol, ProtectedStoreProtocol, SourceProtocol } from './protocol.ts';
 export type { ProxyState } from './proxy-state.ts';
 export type { ProtectedStoreState } from './store-state.ts';
-export * from './deprecated.ts';

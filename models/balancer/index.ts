@@ -41,4 +41,3 @@ export {
 export type { VrrpOptions, VrrpState } from './vrrp.ts';
 export type { ReplyCacheOptions } from './reply-cache.ts';
 export type { TlsOptions } from './tls.ts';
-export * from './deprecated.ts';

@@ -9,4 +9,3 @@
  */
 export type { ComponentResponse, ComponentRequest, ComponentProtocol } from './component-request.ts';
 export type { RetryOn } from './retry-on.ts';
-export * from './deprecated.ts';

@@ -51,4 +51,3 @@ export { tinyLfu, type TinyLfuOptions, type TinyLfuState } from './tiny-lfu.ts';
 export { twoQueue, type TwoQueueOptions, type TwoQueueState } from './two-queue.ts';
 export { writeBehind, type WriteBehindOptions, type WriteBehindState } from './write-behind.ts';
 export { xFetch, type XFetchOptions } from './x-fetch.ts';
-export * from './deprecated.ts';

@@ -43,4 +43,3 @@ export type { Routing } from './routing.ts';
 export type { TargetLocator } from './target-locator.ts';
 export { closedLoop, openLoop, type ClosedLoopOptions, type OpenLoopOptions, type Workload } from './workload.ts';
 export { zipf, type Zipf } from './zipf.ts';
-export * from './deprecated.ts';

@@ -79,4 +79,3 @@ export {
   type ScheduledOperatorOptions,
   type ScheduledOperatorState,
 } from './scheduled-operator.ts';
-export * from './deprecated.ts';

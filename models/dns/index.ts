@@ -45,4 +45,3 @@ export {
   type MultivalueOptions,
   type RoutingPolicy,
 } from './routing-policies.ts';
-export * from './deprecated.ts';

@@ -57,4 +57,3 @@ export type { TimeSeriesState } from './time-series-state.ts';
 export type { ScanProtocol } from './scan-protocol.ts';
 export type { LogRecovery } from './write-ahead-log.ts';
 export type { UniversalOptions } from './universal-compaction.ts';
-export * from './deprecated.ts';

@@ -27,4 +27,3 @@ export { estimatedDesign } from './estimated-design.ts';
 export { typicalLatencies } from './latencies.ts';
 export type { EstimatedCause, EstimatedPart } from './parts.ts';
 export type { Quantity } from './quantities.ts';
-export * from './deprecated.ts';

@@ -34,4 +34,3 @@ export { reactor, type ReactorOptions } from './reactor.ts';
 export { seal, unseal, type Personal } from './encryption.ts';
 export type { Appended, EventStoreProtocol, NewEvent, StoredEvent } from './stored-event.ts';
 export { upcasting, type Upcasts } from './upcasting.ts';
-export * from './deprecated.ts';

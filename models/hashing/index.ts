@@ -23,4 +23,3 @@ export { murmur3 } from './murmur3.ts';
 export type { Members, Placement, WeightedMember } from './placement.ts';
 export { rendezvous, type RendezvousOptions } from './rendezvous.ts';
 export { xxhash32 } from './xxhash32.ts';
-export * from './deprecated.ts';

@@ -89,4 +89,3 @@ export {
   type TransfersOptions,
 } from './transaction-workloads.ts';
 export { rowsShownOnce, type RowsShownOnceOptions } from './rows-shown-once.ts';
-export * from './deprecated.ts';

@@ -64,4 +64,3 @@ export { tokenBucket, type TokenBucketOptions, type TokenBucketState } from './t
 export type { WindowOptions } from './window-options.ts';
 export { respectRetryAfter } from './retry-after.ts';
 export type { RuleUpdateOptions } from './rule-updates.ts';
-export * from './deprecated.ts';

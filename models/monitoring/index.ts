@@ -47,4 +47,3 @@ export {
 } from './monitor.ts';
 export { failedShare, recordProbe, type ProbeMark } from './probe-record.ts';
 export { scrapingMonitor, type ScrapingMonitorOptions, type ScrapingMonitorState } from './scraping-monitor.ts';
-export * from './deprecated.ts';

@@ -20,4 +20,3 @@ export {
 export { inboxWorker, type InboxWorkerOptions, type InboxWorkerState } from './inbox-worker.ts';
 export type { OutboxEvent } from './outbox-event.ts';
 export { outboxRelay, type OutboxRelayOptions, type OutboxRelayState } from './outbox-relay.ts';
-export * from './deprecated.ts';

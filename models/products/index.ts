@@ -34,4 +34,3 @@ export { matching, type Matching, type MatchingOptions } from './matching.ts';
 export type { Geography } from './nearby-people.ts';
 export { pairOf, PAIRS, type SwipeCommand } from './pair-events.ts';
 export { swiper, type SwiperOptions, type SwiperState } from './swiper.ts';
-export * from './deprecated.ts';

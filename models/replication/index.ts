@@ -67,4 +67,3 @@ export {
 export type { InSync, LogEntry, Progress, ReplicaState, Standby } from './replica-state.ts';
 export { appliedIndex } from './standby.ts';
 export type { Switchover, SwitchoverRequest } from './switchover.ts';
-export * from './deprecated.ts';

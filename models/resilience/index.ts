@@ -31,4 +31,3 @@ export { sidecar, type SidecarOptions, type SidecarState } from './sidecar.ts';
 export { tiedRequests, type TiedRequestsOptions } from './tied-requests.ts';
 export { timeoutPolicy, type TimeoutPolicyOptions } from './timeout-policy.ts';
 export type { ProbeResults, TripRule } from './trip-rule.ts';
-export * from './deprecated.ts';

@@ -30,5 +30,4 @@ export type { DownstreamCall, EndpointOptions, ServerOptions } from './server-op
 export type { ServerState } from './server-state.ts';
 export { server, serverNode } from './server.ts';
 export type { ServiceProtocol, ServiceReply, ServiceRequest } from '../base/service-protocol.ts';
-export * from './deprecated.ts';
 export { requestCalls } from './request-calls.ts';

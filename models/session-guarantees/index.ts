@@ -17,4 +17,3 @@ export {
 } from './session-client.ts';
 export type { AcceptedWrite, SessionServerProtocol } from './session-protocol.ts';
 export { sessionServer, type SessionServerOptions, type SessionServerState } from './session-server.ts';
-export * from './deprecated.ts';

@@ -35,4 +35,3 @@ export {
 } from './sharding.ts';
 export { spreadKeys, type SpreadKeysOptions } from './spread-key.ts';
 export { verticalPartition, type Row, type VerticalPartition } from './vertical-partition.ts';
-export * from './deprecated.ts';

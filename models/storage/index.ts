@@ -39,4 +39,3 @@ export {
   type SortedTable,
 } from './sorted-table.ts';
 export { syncOrStop } from '../base/sync-or-stop.ts';
-export * from './deprecated.ts';

@@ -61,4 +61,3 @@ export {
   type PatternStep,
 } from './event-pattern.ts';
 export { windowsAddUp, type WindowsAddUpOptions } from './windows-add-up.ts';
-export * from './deprecated.ts';

@@ -14,4 +14,3 @@ export { messageSender, type MessageSenderOptions, type MessageSenderState } fro
 export { STREAM_TIMER, StreamHost, type HasStreams, type StreamEvent } from './stream-host.ts';
 export type { Segment, StreamOptions, StreamProtocol, StreamRef, StreamState } from './stream-state.ts';
 export { initialRpcState, RpcHost, type HasCalls, type RpcEvent, type RpcOptions } from './streaming-rpc.ts';
-export * from './deprecated.ts';

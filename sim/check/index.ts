@@ -168,4 +168,3 @@ export { viewMatchesLog, type ViewMatchesLogOptions } from './view-is-fold.ts';
 export { withId } from './core/check-id.ts';
 export { filterClients, forClients, forEachClient, forEachScope, withOperations } from './client-scope.ts';
 export { withPending, type PendingWork } from './core/pending.ts';
-export * from './deprecated.ts';

@@ -35,5 +35,4 @@ export {
   type InjectedFaultKind,
   type SharedResource,
 } from './injected-faults.ts';
-export * from './deprecated.ts';
 export type { DataLoss } from './data-loss.ts';
