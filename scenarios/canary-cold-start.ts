@@ -44,9 +44,9 @@ const design = defineVariants({
   duration: s(60),
   recovery: false,
   build({ world, duration, params: { rate } }, { baseline }: Own): Released {
-    const versions = { old: { service: ms(3) }, new: { service: ms(3) } };
+    const versions = { old: { serviceTime: ms(3) }, new: { serviceTime: ms(3) } };
     // A cold server takes 12 ms per request, and anything over 10 ms counts as late.
-    const server = { versions, startUp: s(1), warmUp: { for: s(10), factor: 4 }, late: ms(10) };
+    const server = { versions, startUp: s(1), warmUp: { for: s(10), factor: 4 }, maxLatency: ms(10) };
     const servers = rolloutService({ world, duration, servers: 8, spare: 2, server, rate });
     const strategy = steppedCanary({
       steps: [{ weight: 20 }, { pause: s(15) }],

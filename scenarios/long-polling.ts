@@ -6,7 +6,7 @@ import { RECEIVED_BY_ALL, receivedByAll, liveChannel, messageReceived } from './
 import { defineVariants, linkFixes } from './worlds/variants.ts';
 
 const POLLS = { by: 'long-polling', pollInterval: ms(20), hold: s(1), connectTimeout: s(1) } as const;
-const COMES_AGAIN = { first: ms(200), most: s(1) } as const;
+const COMES_AGAIN = { first: ms(200), max: s(1) } as const;
 
 const design = defineVariants({
   tags: ['real-time messaging', 'long polling', 'WebSocket', 'cursor', 'reconnect', 'real-time delivery'],

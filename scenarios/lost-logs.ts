@@ -45,7 +45,7 @@ const design = defineVariants({
   duration: s(14),
   recovery: false,
   build({ world, duration, params: { rate } }, { isWhole }: { readonly isWhole: boolean }): Logged {
-    const server = { versions: { old: { service: ms(20) } } };
+    const server = { versions: { old: { serviceTime: ms(20) } } };
     const servers = rolloutService({ world, duration, servers: 4, server, rate, attempts: 1 });
     const from = isWhole ? [world.ref('balancer'), ...servers] : servers;
     return { servers, logs: world.node('logs', { actor: logCollector({ from }) }) };

@@ -30,7 +30,7 @@ const design = defineVariants({
   params: { rate: count(3, { min: 1, max: 100, doc: 'edits per second, across three pages' }) },
   duration: s(12),
   recovery: false,
-  build({ world, params, duration }, own: { checks: boolean }) {
+  build({ world, params, duration }, own: { ifRange: boolean }) {
     world.links({ transport: 'stream' });
     const database = world.node<KvStoreState, KvProtocol>('database', { actor: kvStore({ role: 'database' }) });
     const target = database as NodeRef as NodeRef<ComponentProtocol>;
@@ -92,7 +92,7 @@ export default linkFixes([
     explanation:
       'A client downloads a page in several range requests, and the page changes between two of them. The client joins parts of two versions into a page that never existed.',
     fixedBy: ['range-request-if-range'],
-    with: { checks: false },
+    with: { ifRange: false },
     expect: violates(ONE_PAGE),
   }),
   design({
@@ -101,7 +101,7 @@ export default linkFixes([
     question: 'Is a download a single version when the page changes but each range request carries If-Range?',
     explanation:
       'Each range request carries the ETag of the first part in an If-Range header. If the page has changed, the server sends the whole new version instead of a range, so parts are never mixed.',
-    with: { checks: true },
+    with: { ifRange: true },
     expect: holds(),
   }),
 ]);

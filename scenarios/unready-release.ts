@@ -12,7 +12,7 @@ interface Own {
   readonly strategy: RolloutStrategy;
 }
 
-const PACE = { progressDeadline: s(3), takesBack: true } as const;
+const PACE = { progressDeadline: s(3), rollBack: true } as const;
 
 const design = defineVariants({
   tags: ['deployment', 'rolling update', 'recreate', 'readiness check', 'Kubernetes'],

@@ -29,7 +29,7 @@ export async function compareScenarios(
   const names: readonly [string, string] =
     a.name === b.name ? [a.name, `${b.name} ${withText(own) || `(${args.second})`}`] : [a.name, b.name];
   const outlets = outputTargetsOf(args, `${a.name}-compare-${b.name}`);
-  const options = { ...replicationOptions(args), ...(args.metric === undefined ? {} : { figures: args.metric }) };
+  const options = { ...replicationOptions(args), ...(args.metric === undefined ? {} : { metrics: args.metric }) };
   const { seed, replications = 0 } = options;
   terminal.err(`seed ${seed} · ${names.join(' | ')} · ${replications} pairs`);
   const changed = { ...params, ...own };

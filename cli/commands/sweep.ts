@@ -30,7 +30,7 @@ export async function sweepScenario(
     ...replicationOptions(args),
     grid: parseGridArguments(args.grid ?? [], scenario.params),
     params: parseParamArguments(args.param ?? []),
-    ...(args.metric === undefined ? {} : { figures: args.metric }),
+    ...(args.metric === undefined ? {} : { metrics: args.metric }),
   };
   const { seed, replications = 0 } = options;
   const grid = sweepPoints(scenario, options);

@@ -32,7 +32,7 @@ export async function measureStep(
   const options = {
     machines,
     sites: sitesOf(machines),
-    crowd,
+    spikeFactor: crowd,
     seed,
     params,
     counters: COUNTERS,

@@ -6,6 +6,7 @@ import type { Admission } from '../../models/limiter/policy.ts';
 import { appendTo } from '../../sim/base/collections.ts';
 import { unevaluated } from '../../sim/base/undecided.ts';
 import {
+  checkOptions,
   instantText,
   parseDuration,
   parsePeriod,
@@ -14,6 +15,7 @@ import {
   type Duration,
   type Micros,
   type NodeRef,
+  type OptionFields,
   type RunView,
 } from '../../sim/index.ts';
 
@@ -30,14 +32,26 @@ export interface AdmittedRateOptions {
   /** The store of shared counters. A request that it admits counts at the time of its decision. */
   readonly shared?: {
     readonly store: NodeRef | readonly NodeRef[];
-    /** @deprecated It has no effect. Remove it. */
-    readonly failsOpen?: boolean;
   };
   /** The later limits of an `adjustableLimiter`, in order of time. Each applies once an instance has it, and after 1 s at the latest. */
   readonly changes?: readonly { readonly at: Duration; readonly rate: number; readonly per: Duration }[];
   /** At most `rate` in any period `per` or, with `burst`, that many more than the rate allows in any period. */
   readonly limit: { readonly rate: number; readonly per: Duration; readonly burst?: number };
 }
+
+const OPTIONS: OptionFields<AdmittedRateOptions> = {
+  name: 'the name of the check',
+  limiters: 'a list of the instances of a rate limiter',
+  targets: 'a list of the nodes to which they forward requests',
+  keyOf: true,
+  shared: true,
+  changes: true,
+  limit: 'a rate and its period',
+};
+
+const SHARED_OPTIONS: OptionFields<NonNullable<AdmittedRateOptions['shared']>> = {
+  store: 'the node or the nodes of the store',
+};
 
 interface Limit {
   readonly rate: number;
@@ -181,19 +195,23 @@ function outcomeOf(periods: readonly Period[]): CheckOutcome {
 }
 
 /** Checks that the instances of a rate limiter together admit no more requests for a key than a limit allows. */
-export const admittedRate = (options: AdmittedRateOptions): Check => ({
-  name: options.name,
-  kind: 'history',
-  promise: 'no more requests are admitted than the limit allows',
-  needsHistory: false,
-  begin(view) {
-    const periods = watchAdmissions(options, view);
-    return {
-      finish: () => ({
-        check: options.name,
-        kind: 'history',
-        ...withPlot(outcomeOf(periods), view, () => plotOf(periods)),
-      }),
-    };
-  },
-});
+export function admittedRate(options: AdmittedRateOptions): Check {
+  checkOptions(options, OPTIONS, 'admittedRate');
+  if (options.shared !== undefined) checkOptions(options.shared, SHARED_OPTIONS, 'admittedRate.shared');
+  return {
+    name: options.name,
+    kind: 'history',
+    promise: 'no more requests are admitted than the limit allows',
+    needsHistory: false,
+    begin(view) {
+      const periods = watchAdmissions(options, view);
+      return {
+        finish: () => ({
+          check: options.name,
+          kind: 'history',
+          ...withPlot(outcomeOf(periods), view, () => plotOf(periods)),
+        }),
+      };
+    },
+  };
+}

@@ -11,7 +11,12 @@
 import { eventPlot, withPlot } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { REPLICATION, type KeyedCell, type PutRequest } from '../../models/dynamo/dynamo-protocol.ts';
-import { dynamoSettings, type DynamoOptions, type DynamoSettings } from '../../models/dynamo/dynamo-settings.ts';
+import {
+  DYNAMO_OPTIONS,
+  dynamoSettings,
+  type DynamoOptions,
+  type DynamoSettings,
+} from '../../models/dynamo/dynamo-settings.ts';
 import type { Written } from '../../models/dynamo/generic-requests.ts';
 import { knownCell } from '../../models/storage/cell-tables.ts';
 import { valueAt } from '../../sim/base/collections.ts';
@@ -229,6 +234,7 @@ const OPTIONS: OptionFields<ConcurrentWritesOptions> = { name: 'a name', store: 
 /** Checks that no acknowledged write is discarded in favour of a write that had not seen it. */
 export function concurrentWrites(options: ConcurrentWritesOptions): Check {
   const { name, store } = checkOptions(options, OPTIONS, 'concurrentWrites');
+  checkOptions(store, DYNAMO_OPTIONS, 'concurrentWrites.store');
   const settings = dynamoSettings(store);
   return {
     name,

@@ -1,7 +1,7 @@
 /** Checks that replicas converge under load, by comparing them at intervals. */
 import { withPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
-import type { DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
+import { DYNAMO_OPTIONS, type DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
 import { undecided, unevaluated } from '../../sim/base/undecided.ts';
 import {
   Contacts,
@@ -12,6 +12,7 @@ import {
   type ReplicaGroup,
 } from '../../sim/check/consistency/replica-faults.ts';
 import {
+  checkOptions,
   durationText,
   instantText,
   parsePeriod,
@@ -160,8 +161,10 @@ function outcomeOf(
 }
 
 /** Checks that, while no fault affects them, no replica keeps a value that differs from another's for longer than a limit. */
-export const replicaConvergence = (options: ReplicaConvergenceOptions): Check =>
-  checkOf(options, parsePeriod(options.within, 'replicaConvergence.within'));
+export function replicaConvergence(options: ReplicaConvergenceOptions): Check {
+  if (typeof options.store !== 'string') checkOptions(options.store, DYNAMO_OPTIONS, 'replicaConvergence.store');
+  return checkOf(options, parsePeriod(options.within, 'replicaConvergence.within'));
+}
 
 const checkOf = ({ name, groups, store }: ReplicaConvergenceOptions, within: Micros): Check => ({
   name,

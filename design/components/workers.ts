@@ -279,7 +279,7 @@ function buildPlain(component: Component, site: Site): AnyNodeOptions {
       : {
           service: refsOf<LockProtocol>(site, lockCall.to),
           resource,
-          deadline: givenValue(lockCall, CALL_TIMEOUT) ?? SHORT_TIMEOUT,
+          timeout: givenValue(lockCall, CALL_TIMEOUT) ?? SHORT_TIMEOUT,
         };
   const reads = lock === undefined && otherCalls.some(readsThrough);
   return asNode({

@@ -1,5 +1,5 @@
 /** Reads the nodes of replicated stores. */
-import { dynamoSettings, type DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
+import { DYNAMO_OPTIONS, dynamoSettings, type DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
 import { ownersOf, type DynamoState } from '../../models/dynamo/dynamo-state.ts';
 import { latestValue } from '../../models/dynamo/generic-requests.ts';
 import { lastIndex, lastTerm } from '../../models/raft/raft-log.ts';
@@ -9,7 +9,7 @@ import { appliedIndex } from '../../models/replication/standby.ts';
 import type { CellContext, CellSettings, Tables } from '../../models/storage/cell-state.ts';
 import { knownCell, ownEntries } from '../../models/storage/cell-tables.ts';
 import { recoveredTables } from '../../models/storage/commit-log.ts';
-import type { DiskView, NodeRef, RunView } from '../../sim/index.ts';
+import { checkOptions, type DiskView, type NodeRef, type RunView } from '../../sim/index.ts';
 import { rowsInLog } from './state-readers.ts';
 
 export type ReplicationKind = 'primary' | 'raft';
@@ -89,6 +89,7 @@ function cellsIn(nodes: readonly Tables[], settings: CellSettings, only?: string
 export function quorumValues(
   options: DynamoOptions,
 ): (view: RunView, key?: string) => ReadonlyMap<string, unknown> | undefined {
+  checkOptions(options, DYNAMO_OPTIONS, 'quorumValues');
   const settings = dynamoSettings(options);
   const { versioning, writeQuorum } = settings;
   const tablesOf = tablesReader(settings);

@@ -16,7 +16,6 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  renamedTo,
   checkFraction,
   wholeNumber,
   type Actor,
@@ -46,8 +45,6 @@ export interface CardMerchantOptions {
    * @defaultValue `'same-payment'`
    */
   readonly onTimeout?: OnTimeout;
-  /** @deprecated Use `onTimeout`. */
-  readonly onSilence?: OnTimeout;
   /**
    * The fraction of orders that are returned and refunded, from 0 to 1. The order id determines which ones.
    * @defaultValue `0`
@@ -85,14 +82,11 @@ export interface CardMerchantOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<CardMerchantOptions> = {
   provider: 'a card provider node',
   onTimeout: true,
-  onSilence: renamedTo('onTimeout'),
   returns: true,
   price: true,
   capturesAfter: true,
@@ -100,7 +94,6 @@ const OPTIONS: OptionFields<CardMerchantOptions> = {
   files: true,
   concurrentDuplicates: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 export interface CardMerchantState {
@@ -131,8 +124,8 @@ const MAX_PAYMENTS = 3;
  * `receivable` and `bank`.
  * @throws ConfigError if an option is invalid.
  */
-export function cardMerchant(given: CardMerchantOptions): Actor<CardMerchantState, CardMerchantProtocol> {
-  const options = checkOptions(given, OPTIONS, 'cardMerchant');
+export function cardMerchant(options: CardMerchantOptions): Actor<CardMerchantState, CardMerchantProtocol> {
+  checkOptions(options, OPTIONS, 'cardMerchant');
   const till = new CardTill(options);
   return defineModel<CardMerchantState, CardMerchantProtocol>({
     role: 'merchant',

@@ -17,7 +17,6 @@ import {
   defineModel,
   parsePeriod,
   reject,
-  renamedTo,
   s,
   checkFraction,
   type Actor,
@@ -105,7 +104,6 @@ const OPTIONS: OptionFields<CardProviderOptions> = {
   merchant: true,
   settleEvery: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
 };
 
 export interface CardPayment {
@@ -147,8 +145,8 @@ const DAY: Micros = s(86_400);
  * settlement files. Counters: `authorised`, `captured`, `refunded`.
  * @throws ConfigError if an option is invalid.
  */
-export function cardProvider(given: CardProviderOptions = {}): Actor<CardProviderState, CardProtocol> {
-  const options = checkOptions(given, OPTIONS, 'cardProvider');
+export function cardProvider(options: CardProviderOptions = {}): Actor<CardProviderState, CardProtocol> {
+  checkOptions(options, OPTIONS, 'cardProvider');
   const behaviour = new CardProviderBehaviour(options);
   return defineModel<CardProviderState, CardProtocol>({
     role: 'provider',

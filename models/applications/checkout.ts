@@ -12,7 +12,7 @@
  * The outcome of each order can be published to an event store, for shipping and email services, before the customer
  * gets a response.
  */
-import { CallError, checkOptions, defineModel, oneOf, parsePeriod, reject, renamedTo } from '../../sim/internal.ts';
+import { CallError, checkOptions, defineModel, oneOf, parsePeriod, reject } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
@@ -53,8 +53,6 @@ export interface CheckoutOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<CheckoutOptions> = {
@@ -65,7 +63,6 @@ const OPTIONS: OptionFields<CheckoutOptions> = {
   oneOrder: true,
   events: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 export interface CheckoutState {
@@ -104,8 +101,8 @@ const LONGEST_PAUSE: Micros = 1_000_000;
  * a crash.
  * @throws ConfigError if an option is invalid.
  */
-export function checkout(given: CheckoutOptions): Actor<CheckoutState, ComponentProtocol> {
-  const options = checkOptions(given, OPTIONS, 'checkout');
+export function checkout(options: CheckoutOptions): Actor<CheckoutState, ComponentProtocol> {
+  checkOptions(options, OPTIONS, 'checkout');
   const behaviour = new CheckoutBehaviour(options);
   return defineModel<CheckoutState, ComponentProtocol>({
     role: 'checkout',

@@ -3,7 +3,7 @@
  * acknowledged shipment survives any crash. A generic `ask` request sends a shipment whose id is the request's
  * idempotency key.
  */
-import { checkOptions, compile, constant, defineModel, ms, renamedTo } from '../../sim/internal.ts';
+import { checkOptions, compile, constant, defineModel, ms } from '../../sim/internal.ts';
 import type { Actor, Context, Distribution, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
@@ -16,8 +16,6 @@ export interface CourierOptions {
    * @defaultValue A constant 1 ms.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The role of the node.
    * @defaultValue `'courier'`
@@ -25,7 +23,7 @@ export interface CourierOptions {
   readonly role?: string;
 }
 
-const OPTIONS: OptionFields<CourierOptions> = { serviceTime: true, service: renamedTo('serviceTime'), role: true };
+const OPTIONS: OptionFields<CourierOptions> = { serviceTime: true, role: true };
 
 export interface Shipment {
   /** The idempotency key, which is the same for all attempts. */
@@ -54,8 +52,8 @@ const JOURNAL = new Journal<CourierState, Shipment>(
  * Counter: `sent`.
  * @throws ConfigError if an option is invalid.
  */
-export function courier(given: CourierOptions = {}): Actor<CourierState, CourierProtocol> {
-  const options = checkOptions(given, OPTIONS, 'courier');
+export function courier(options: CourierOptions = {}): Actor<CourierState, CourierProtocol> {
+  checkOptions(options, OPTIONS, 'courier');
   const service = compile(options.serviceTime ?? constant(ms(1)), 'courier.serviceTime');
   function* send({ id, of }: Shipment, ctx: Context<CourierState>): Flow {
     yield* ctx.work(service.sample(ctx.random));

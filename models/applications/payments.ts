@@ -24,7 +24,6 @@ import {
   oneOf,
   parseDuration,
   reject,
-  renamedTo,
   type OptionFields,
   type Actor,
   type Context,
@@ -54,8 +53,6 @@ export interface PaymentsOptions {
    * @defaultValue None.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The role of the node.
    * @defaultValue `'payments'`
@@ -67,7 +64,6 @@ const PAYMENTS_OPTIONS: OptionFields<PaymentsOptions> = {
   keys: true,
   keepFor: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -131,8 +127,8 @@ const LOG = 'charges';
  * retries. Counters: `charged`, `repeated`.
  * @throws ConfigError if an option is invalid.
  */
-export function payments(given: PaymentsOptions = {}): Actor<PaymentsState, PaymentsProtocol> {
-  const options = checkOptions(given, PAYMENTS_OPTIONS, 'payments');
+export function payments(options: PaymentsOptions = {}): Actor<PaymentsState, PaymentsProtocol> {
+  checkOptions(options, PAYMENTS_OPTIONS, 'payments');
   const { keys = 'durable' } = options;
   oneOf(keys, ['ignored', 'in-memory', 'durable'], 'payments.keys');
   const keepFor = parseDuration(options.keepFor ?? '24h', 'payments.keepFor');

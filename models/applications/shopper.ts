@@ -17,7 +17,6 @@ import {
   ms,
   parseDuration,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -69,8 +68,6 @@ export interface ShopperOptions {
    * @defaultValue `'600ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly attempt?: Duration;
 }
 
 const SHOPPER_OPTIONS: OptionFields<ShopperOptions> = {
@@ -80,7 +77,6 @@ const SHOPPER_OPTIONS: OptionFields<ShopperOptions> = {
   until: true,
   attempts: true,
   timeout: true,
-  attempt: renamedTo('timeout'),
 };
 
 type ShopperContext = Context<ShopperState>;
@@ -89,8 +85,8 @@ type ShopperContext = Context<ShopperState>;
  * Creates a client that adds items to shopping carts in a Dynamo-style store and merges conflicting versions.
  * @throws ConfigError if an option is invalid.
  */
-export function shopper(given: ShopperOptions): Actor<ShopperState, Record<never, never>> {
-  const options = checkOptions(given, SHOPPER_OPTIONS, 'shopper');
+export function shopper(options: ShopperOptions): Actor<ShopperState, Record<never, never>> {
+  checkOptions(options, SHOPPER_OPTIONS, 'shopper');
   const { nodes, carts, attempts = 3 } = options;
   if (nodes.length === 0) throw new ConfigError('shopper.nodes', nodes, 'at least one node');
   if (carts.length === 0) throw new ConfigError('shopper.carts', carts, 'at least one cart');

@@ -11,7 +11,6 @@ import {
   compile,
   defineModel,
   parseDuration,
-  renamedTo,
   type OptionFields,
   type Actor,
   type Context,
@@ -36,8 +35,6 @@ export interface VisitorOptions {
    * @defaultValue `'300ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /** The time on the visitor's clock after which no request starts. */
   readonly until: Duration;
   /**
@@ -51,7 +48,6 @@ const VISITOR_OPTIONS: OptionFields<VisitorOptions> = {
   servers: 'a list of servers',
   think: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   until: 'a duration such as "250ms"',
   role: true,
 };
@@ -70,8 +66,8 @@ type VisitorContext = Context<VisitorState>;
  * `logged-out`.
  * @throws ConfigError if an option is invalid.
  */
-export function visitor(given: VisitorOptions): Actor<VisitorState, Record<never, never>> {
-  const options = checkOptions(given, VISITOR_OPTIONS, 'visitor');
+export function visitor(options: VisitorOptions): Actor<VisitorState, Record<never, never>> {
+  checkOptions(options, VISITOR_OPTIONS, 'visitor');
   const { servers } = options;
   if (servers.length === 0) throw new ConfigError('visitor.servers', servers, 'at least one server');
   const think = compile(options.think ?? { kind: 'exponential', mean: '200ms' }, 'visitor.think');

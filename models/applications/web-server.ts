@@ -13,7 +13,6 @@ import {
   defineModel,
   parseDuration,
   reject,
-  renamedTo,
   type OptionFields,
   type Actor,
   type Context,
@@ -31,15 +30,11 @@ export interface WebServerOptions {
    * @defaultValue `'100ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The CPU time per request.
    * @defaultValue `'1ms'`
    */
   readonly serviceTime?: Duration;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'web'`
@@ -50,9 +45,7 @@ export interface WebServerOptions {
 const WEB_SERVER_OPTIONS: OptionFields<WebServerOptions> = {
   sessions: 'in-memory, or a store node',
   timeout: true,
-  deadline: renamedTo('timeout'),
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -75,8 +68,8 @@ export interface WebServerState {
  * `pages`, and `strangers` for requests with an unknown session.
  * @throws ConfigError if an option is invalid.
  */
-export function webServer(given: WebServerOptions): Actor<WebServerState, WebProtocol> {
-  const options = checkOptions(given, WEB_SERVER_OPTIONS, 'webServer');
+export function webServer(options: WebServerOptions): Actor<WebServerState, WebProtocol> {
+  checkOptions(options, WEB_SERVER_OPTIONS, 'webServer');
   const timeout = parseDuration(options.timeout ?? '100ms', 'webServer.timeout');
   const service = parseDuration(options.serviceTime ?? '1ms', 'webServer.serviceTime');
   if (options.sessions !== 'in-memory' && typeof options.sessions !== 'object')

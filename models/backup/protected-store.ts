@@ -23,7 +23,6 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  renamedTo,
   s,
   us,
   wholeNumber,
@@ -93,8 +92,6 @@ export interface ProtectedStoreOptions {
    * @defaultValue No CPU time.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The number of recent changes that the store retains for log shipping. At least 1. A reader that is further behind
    * needs a full backup.
@@ -116,7 +113,6 @@ const PROTECTED_STORE_OPTIONS: OptionFields<ProtectedStoreOptions> = {
   startTime: true,
   rowTime: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   keepLog: true,
   role: true,
 };
@@ -132,8 +128,8 @@ const COPY_DEADLINE = s(10);
  *
  * @throws ConfigError if an option is invalid.
  */
-export function protectedStore(given: ProtectedStoreOptions): Actor<ProtectedStoreState, ProtectedStoreProtocol> {
-  const options = checkOptions(given, PROTECTED_STORE_OPTIONS, 'protectedStore');
+export function protectedStore(options: ProtectedStoreOptions): Actor<ProtectedStoreState, ProtectedStoreProtocol> {
+  checkOptions(options, PROTECTED_STORE_OPTIONS, 'protectedStore');
   const store = new ReplicaStore(options);
   return defineModel<ProtectedStoreState, ProtectedStoreProtocol>({
     role: options.role ?? 'store',

@@ -20,7 +20,6 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  renamedTo,
   s,
   type Actor,
   type Duration,
@@ -80,8 +79,6 @@ export interface RecoveryProxyOptions {
    * @defaultValue `'500ms'`
    */
   readonly failoverAfter?: Duration | 'never';
-  /** @deprecated Use `failoverAfter`. */
-  readonly silence?: Duration | 'never';
   /**
    * The planned restores, in time order.
    * @defaultValue None.
@@ -97,18 +94,14 @@ export interface RecoveryProxyOptions {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const RECOVERY_PROXY_OPTIONS: OptionFields<RecoveryProxyOptions> = {
   stores: 'a list of at least two nodes',
   failoverAfter: true,
-  silence: renamedTo('failoverAfter'),
   planned: true,
   every: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 const PLANNED_FIELDS: OptionFields<PlannedRestore> = { at: 'a duration such as "8s"', old: true, to: true, undo: true };
@@ -140,8 +133,8 @@ const RESTORE_DEADLINE = s(30);
  *
  * @throws ConfigError if an option is invalid.
  */
-export function recoveryProxy(given: RecoveryProxyOptions): Actor<ProxyState, RecoveryProxyProtocol> {
-  const options = checkOptions(given, RECOVERY_PROXY_OPTIONS, 'recoveryProxy');
+export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, RecoveryProxyProtocol> {
+  checkOptions(options, RECOVERY_PROXY_OPTIONS, 'recoveryProxy');
   const proxy = new FailoverProxy(options);
   const pass =
     <M extends KvMessage>(message: M) =>

@@ -17,7 +17,6 @@ import {
   numberWithin,
   parseDuration,
   parsePeriod,
-  renamedTo,
   checkFraction,
   wholeNumber,
   type OptionFields,
@@ -37,8 +36,6 @@ export interface PassiveHealth {
    * @defaultValue `false`
    */
   readonly countRejections?: boolean;
-  /** @deprecated Use `countRejections`. */
-  readonly refusals?: boolean;
   /**
    * The duration of the first ejection. The second in a row lasts twice as long, and the third three times as long.
    * Must be positive.
@@ -50,8 +47,6 @@ export interface PassiveHealth {
    * @defaultValue `'60s'` (Envoy uses 300 s).
    */
   readonly maxEjectFor?: Duration;
-  /** @deprecated Use `maxEjectFor`. */
-  readonly longest?: Duration;
   /**
    * The maximum fraction of backends that are ejected at once, from 0 to 1. If this is less than one backend, none is
    * ever ejected without `alwaysEjectOne`.
@@ -137,10 +132,8 @@ export interface ActiveHealth {
 const PASSIVE_OPTIONS: OptionFields<PassiveHealth> = {
   failures: true,
   countRejections: true,
-  refusals: renamedTo('countRejections'),
   ejectFor: true,
   maxEjectFor: true,
-  longest: renamedTo('maxEjectFor'),
   maxEjected: true,
   alwaysEjectOne: true,
   likeEnvoy: true,
@@ -216,9 +209,9 @@ export const isUsable = ({ up, ejectedUntil }: BackendState, now: Micros): boole
  * Validates the passive health check options.
  * @throws ConfigError if an option is invalid.
  */
-export function passiveRules(given: PassiveHealth): PassiveRules {
+export function passiveRules(options: PassiveHealth): PassiveRules {
   const field = 'balancer.passive';
-  const options = checkOptions(given, PASSIVE_OPTIONS, field);
+  checkOptions(options, PASSIVE_OPTIONS, field);
   const failures = wholeNumber(options.failures ?? 3, `${field}.failures`);
   const ejectFor = parsePeriod(options.ejectFor ?? '5s', `${field}.ejectFor`);
   const longest = parseDuration(options.maxEjectFor ?? '60s', `${field}.maxEjectFor`);

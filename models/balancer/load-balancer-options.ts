@@ -1,5 +1,5 @@
 /** The options of a load balancer. */
-import { renamedTo, type OptionFields, type Duration, type NodeRef } from '../../sim/internal.ts';
+import { type OptionFields, type Duration, type NodeRef } from '../../sim/internal.ts';
 import type { RetryOn } from '../base/retry-on.ts';
 import type { AffinityOptions } from './affinity.ts';
 import type { ActiveHealth, PassiveHealth } from './health.ts';
@@ -31,8 +31,6 @@ export interface LoadBalancerOptions<P, S> {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The time within which a backend must accept the connection of an attempt. A request that never connected had no effect,
    * so it is retried whatever its message. `timeout` includes this time.
@@ -149,7 +147,6 @@ export const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, neve
   weights: true,
   phase: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   connectTimeout: true,
   attempts: true,
   retryOn: true,

@@ -80,8 +80,8 @@ export interface LoadBalancerState<S> extends StaggerState {
  * `handshakes`, `resumptions`, `cached`.
  * @throws ConfigError if an option is invalid.
  */
-export function loadBalancer<P, S>(given: LoadBalancerOptions<P, S>): Actor<LoadBalancerState<S>, P> {
-  const options = checkOptions(given, LOAD_BALANCER_OPTIONS, 'balancer');
+export function loadBalancer<P, S>(options: LoadBalancerOptions<P, S>): Actor<LoadBalancerState<S>, P> {
+  checkOptions(options, LOAD_BALANCER_OPTIONS, 'balancer');
   const behaviour = new BalancerBehaviour<P, S>(options);
   const { active, passive, router } = behaviour;
   const actor: Actor<LoadBalancerState<S>, { vrrpAdvertisement(payload: VrrpAdvertisement): void }> = {

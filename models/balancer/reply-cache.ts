@@ -3,7 +3,7 @@
  * plus those that arrive before its response. Responses can be stale by up to the TTL, even for the client that made
  * the change, so use it only where that is acceptable. A crash empties the cache.
  */
-import { checkOptions, copyOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/internal.ts';
+import { checkOptions, copyOf, parsePeriod, wholeNumber } from '../../sim/internal.ts';
 import type { Context, Duration, Micros, OptionFields } from '../../sim/index.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 
@@ -25,8 +25,6 @@ export interface ReplyCacheOptions {
    * @defaultValue `1_000`
    */
   readonly maxEntries?: number;
-  /** @deprecated Use `maxEntries`. */
-  readonly most?: number;
 }
 
 const OPTIONS: OptionFields<ReplyCacheOptions> = {
@@ -34,7 +32,6 @@ const OPTIONS: OptionFields<ReplyCacheOptions> = {
   for: true,
   clock: true,
   maxEntries: true,
-  most: renamedTo('maxEntries'),
 };
 
 interface KeptReply {
@@ -57,8 +54,8 @@ export class ReplyCache {
   private readonly most: number;
 
   /** @throws ConfigError if an option is invalid. */
-  constructor(given: ReplyCacheOptions) {
-    const options = checkOptions(given, OPTIONS, 'balancer.cached');
+  constructor(options: ReplyCacheOptions) {
+    checkOptions(options, OPTIONS, 'balancer.cached');
     this.keyOf = options.keyOf;
     this.life = parsePeriod(options.for ?? '1s', 'balancer.cached.for');
     this.clock = clockOf(options, 'monotonic', 'balancer.cached');

@@ -6,7 +6,7 @@
  * It does no health checks: traffic to a dead owner is lost until the next claim. If two nodes claim the address, the
  * most recent claim wins.
  */
-import { checkOptions, defineModel, parsePeriod, reject, renamedTo, type OptionFields } from '../../sim/internal.ts';
+import { checkOptions, defineModel, parsePeriod, reject, type OptionFields } from '../../sim/internal.ts';
 import type { Actor, Duration, NodeRef } from '../../sim/index.ts';
 
 export interface VirtualAddressOptions {
@@ -15,8 +15,6 @@ export interface VirtualAddressOptions {
    * @defaultValue `'30s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'address'`
@@ -26,7 +24,6 @@ export interface VirtualAddressOptions {
 
 const VIRTUAL_ADDRESS_OPTIONS: OptionFields<VirtualAddressOptions> = {
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -45,9 +42,9 @@ export interface VirtualAddressState {
  * @throws ConfigError if an option is invalid.
  */
 export function virtualAddress<P>(
-  given: VirtualAddressOptions = {},
+  options: VirtualAddressOptions = {},
 ): Actor<VirtualAddressState, P & VirtualAddressProtocol> {
-  const options = checkOptions(given, VIRTUAL_ADDRESS_OPTIONS, 'virtualAddress');
+  checkOptions(options, VIRTUAL_ADDRESS_OPTIONS, 'virtualAddress');
   const timeout = parsePeriod(options.timeout ?? '30s', 'virtualAddress.timeout');
   const actor = defineModel<VirtualAddressState, VirtualAddressProtocol>({
     role: options.role ?? 'address',

@@ -7,6 +7,4 @@ export interface ServiceTimeOptions {
    * @defaultValue None.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
 }

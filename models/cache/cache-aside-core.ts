@@ -2,7 +2,7 @@
  * The cache-aside logic that is shared by the `cacheAside` actor and by a server's cached downstream calls. See
  * cache-aside.ts for its race conditions and how `strict` and lease tokens prevent them.
  */
-import { oneOf, parseDuration, renamedTo, wholeNumber, type OptionFields } from '../../sim/internal.ts';
+import { oneOf, parseDuration, wholeNumber, type OptionFields } from '../../sim/internal.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
 import { AsideReads } from './cache-aside-reads.ts';
 import { AsideWrites } from './cache-aside-writes.ts';
@@ -28,8 +28,6 @@ export interface AsideOptions {
    * @defaultValue `'20ms'`
    */
   readonly cacheTimeout?: Duration;
-  /** @deprecated Use `cacheTimeout`. */
-  readonly cacheDeadline?: Duration;
   /**
    * The polling interval of a reader that waits for another reader to fill the key. Must be positive.
    * @defaultValue `'5ms'`
@@ -40,8 +38,6 @@ export interface AsideOptions {
    * @defaultValue `'1s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
   /**
    * The number of consecutive failed calls after which a cache server is marked as down, at least 1.
    * @defaultValue `3`
@@ -52,8 +48,6 @@ export interface AsideOptions {
    * @defaultValue `'1s'`
    */
   readonly ejectFor?: Duration;
-  /** @deprecated Use `ejectFor`. */
-  readonly awayFor?: Duration;
   /**
    * An integer that selects which replica of a key this client reads first.
    * @defaultValue The index of the client's node.
@@ -66,13 +60,10 @@ export const ASIDE_OPTIONS: OptionFields<AsideOptions> = {
   onWrite: true,
   strict: true,
   cacheTimeout: true,
-  cacheDeadline: renamedTo('cacheTimeout'),
   poll: true,
   maxWait: true,
-  patience: renamedTo('maxWait'),
   failures: true,
   ejectFor: true,
-  awayFor: renamedTo('ejectFor'),
   reader: true,
 };
 

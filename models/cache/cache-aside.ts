@@ -17,7 +17,7 @@
  * keys. In strict mode no server is marked as down, because applications that disagreed about that would see different
  * values.
  */
-import { checkOptions, compile, defineModel, parseDuration, renamedTo, type OptionFields } from '../../sim/internal.ts';
+import { checkOptions, compile, defineModel, parseDuration, type OptionFields } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, Op, Payload, Sampler } from '../../sim/index.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import {
@@ -38,8 +38,6 @@ export interface CacheAsideOptions extends AsideOptions, ServiceTimeOptions {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'application'`
@@ -51,9 +49,7 @@ const CACHE_ASIDE_OPTIONS: OptionFields<CacheAsideOptions> = {
   ...ASIDE_OPTIONS,
   store: 'a store node',
   timeout: true,
-  deadline: renamedTo('timeout'),
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -64,8 +60,8 @@ export type CacheAsideState = AsideState;
  * store. Counters: `hits`, `misses`, `waited`, `loads`, `refused`, `past-the-cache`, `away`, `undropped`.
  * @throws ConfigError if an option is invalid.
  */
-export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvProtocol & ComponentProtocol> {
-  const options = checkOptions(given, CACHE_ASIDE_OPTIONS, 'cacheAside');
+export function cacheAside(options: CacheAsideOptions): Actor<CacheAsideState, KvProtocol & ComponentProtocol> {
+  checkOptions(options, CACHE_ASIDE_OPTIONS, 'cacheAside');
   const { store } = options;
   const aside = new Aside(options, 'cacheAside');
   const timeout = parseDuration(options.timeout ?? '1s', 'cacheAside.timeout');

@@ -25,7 +25,6 @@ import {
   ms,
   oneOf,
   parsePeriod,
-  renamedTo,
   type OptionFields,
   type Actor,
   type Context,
@@ -89,8 +88,6 @@ export interface CacheServerOptions<S> extends ExpiryOptions, HitRateOptions {
    * @defaultValue None.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The role of the node.
    * @defaultValue `'cache'`
@@ -106,7 +103,6 @@ const CACHE_SERVER_OPTIONS: OptionFields<CacheServerOptions<never>> = {
   tokens: true,
   tokenFor: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -138,8 +134,8 @@ export interface CacheServerState<S> {
  * `misses`, `waits`, `fills`, `refused`, `evicted`, `drops`, `flushes`.
  * @throws ConfigError if an option is invalid.
  */
-export function cacheServer<S>(given: CacheServerOptions<S>): Actor<CacheServerState<S>, CacheServerProtocol> {
-  const options = checkOptions(given, CACHE_SERVER_OPTIONS, 'cacheServer');
+export function cacheServer<S>(options: CacheServerOptions<S>): Actor<CacheServerState<S>, CacheServerProtocol> {
+  checkOptions(options, CACHE_SERVER_OPTIONS, 'cacheServer');
   const behaviour = new CacheServerBehaviour(options);
   const service =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cacheServer.serviceTime');

@@ -23,7 +23,6 @@ import {
   defineModel,
   oneOf,
   parseDuration,
-  renamedTo,
   checkMethods,
   type OptionFields,
   type Actor,
@@ -106,8 +105,6 @@ export interface CacheOptions<S> extends ExpiryOptions, ServiceTimeOptions {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'cache'`
@@ -127,9 +124,7 @@ const CACHE_OPTIONS: OptionFields<CacheOptions<never>> = {
   feed: true,
   warm: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -148,8 +143,8 @@ export interface CacheState<S> {
  * `hits`, `misses`, `shared`, `stale`, `refreshed`, `fills`, `voided`, `evicted`, `invalidated`.
  * @throws ConfigError if an option is invalid.
  */
-export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProtocol> {
-  const options = checkOptions(given, CACHE_OPTIONS, 'cache');
+export function cache<S>(options: CacheOptions<S>): Actor<CacheState<S>, CacheProtocol> {
+  checkOptions(options, CACHE_OPTIONS, 'cache');
   const shape = new CacheShape<KvFound, S>(options.capacity, options.policy);
   const feed = new InvalidationFeed(options.feed);
   const behaviour = {

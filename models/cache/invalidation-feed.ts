@@ -5,7 +5,7 @@
  * A crash loses the feed and starts a new epoch. A subscriber from an old epoch must flush its whole cache, as a Redis
  * client does after losing its connection.
  */
-import { checkOptions, copyOf, renamedTo, wholeNumber, type OptionFields } from '../../sim/internal.ts';
+import { checkOptions, copyOf, wholeNumber, type OptionFields } from '../../sim/internal.ts';
 import type { Context, NodeRef, RandomStream } from '../../sim/index.ts';
 
 /** The position up to which a subscriber has received the feed. */
@@ -36,14 +36,11 @@ export interface FeedOptions<K = string> {
    * @defaultValue `1_000`
    */
   readonly retain?: number;
-  /** @deprecated Use `retain`. */
-  readonly remembers?: number;
 }
 
 const FEED_OPTIONS: OptionFields<FeedOptions> = {
   subscribers: 'a list of nodes',
   retain: true,
-  remembers: renamedTo('retain'),
 };
 
 export interface FeedState<K = string> {
@@ -62,8 +59,8 @@ export class InvalidationFeed<K = string> {
   private readonly remembers: number;
 
   /** @throws ConfigError if an option is invalid. */
-  constructor(given: FeedOptions<K> = { subscribers: [] }) {
-    const options = checkOptions(given, FEED_OPTIONS, 'cache.feed');
+  constructor(options: FeedOptions<K> = { subscribers: [] }) {
+    checkOptions(options, FEED_OPTIONS, 'cache.feed');
     const { subscribers, retain = 1_000 } = options;
     wholeNumber(retain, 'cache.feed.retain');
     this.subscribers = subscribers;

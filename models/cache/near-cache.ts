@@ -19,7 +19,6 @@ import {
   defineModel,
   oneOf,
   parseDuration,
-  renamedTo,
   type OptionFields,
   type Actor,
   type Context,
@@ -64,8 +63,6 @@ export interface NearCacheOptions<S> extends Omit<ExpiryOptions, 'renewOnHit'> {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'near-cache'`
@@ -83,7 +80,6 @@ const NEAR_CACHE_OPTIONS: OptionFields<NearCacheOptions<never>> = {
   coherence: true,
   trust: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -104,8 +100,8 @@ export interface NearCacheState<S> {
  * `hits`, `misses`, `distrusted`, `invalidated`, `missed`, `cleared`.
  * @throws ConfigError if an option is invalid.
  */
-export function nearCache<S>(given: NearCacheOptions<S>): Actor<NearCacheState<S>, NearCacheProtocol> {
-  const options = checkOptions(given, NEAR_CACHE_OPTIONS, 'nearCache');
+export function nearCache<S>(options: NearCacheOptions<S>): Actor<NearCacheState<S>, NearCacheProtocol> {
+  checkOptions(options, NEAR_CACHE_OPTIONS, 'nearCache');
   const behaviour = new NearCacheBehaviour(options);
   return defineModel<NearCacheState<S>, NearCacheProtocol>({
     role: options.role ?? 'near-cache',

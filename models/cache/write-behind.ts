@@ -28,7 +28,6 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  renamedTo,
   wholeNumber,
   type OptionFields,
   type Actor,
@@ -89,15 +88,11 @@ export interface WriteBehindOptions<S> extends ServiceTimeOptions {
    * @defaultValue `1_000`
    */
   readonly maxDirty?: number;
-  /** @deprecated Use `maxDirty`. */
-  readonly mostDirty?: number;
   /**
    * The timeout for each call to the store, and for a write that waits because of `maxDirty`.
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'cache'`
@@ -114,11 +109,8 @@ const WRITE_BEHIND_OPTIONS: OptionFields<WriteBehindOptions<never>> = {
   every: true,
   batch: true,
   maxDirty: true,
-  mostDirty: renamedTo('maxDirty'),
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -143,9 +135,9 @@ type BehindContext<S> = Context<WriteBehindState<S>>;
  * @throws ConfigError if an option is invalid.
  */
 export function writeBehind<S>(
-  given: WriteBehindOptions<S>,
+  options: WriteBehindOptions<S>,
 ): Actor<WriteBehindState<S>, KvProtocol & ComponentProtocol> {
-  const options = checkOptions(given, WRITE_BEHIND_OPTIONS, 'writeBehind');
+  checkOptions(options, WRITE_BEHIND_OPTIONS, 'writeBehind');
   const behaviour = new WriteBehindBehaviour(options);
   return defineModel<WriteBehindState<S>, KvProtocol & ComponentProtocol>({
     role: options.role ?? 'cache',

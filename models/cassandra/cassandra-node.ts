@@ -51,8 +51,8 @@ import { DYNAMO_VOCABULARY } from '../dynamo/dynamo-wording.ts';
  * tombstones.
  * @throws ConfigError if an option is invalid.
  */
-export function cassandraNode(given: CassandraOptions): Actor<CassandraState, CassandraProtocol & ComponentProtocol> {
-  const options = checkOptions(given, CASSANDRA_OPTIONS, 'cassandra');
+export function cassandraNode(options: CassandraOptions): Actor<CassandraState, CassandraProtocol & ComponentProtocol> {
+  checkOptions(options, CASSANDRA_OPTIONS, 'cassandra');
   const settings = cassandraSettings(options);
   return defineModel<CassandraState, CassandraProtocol & ComponentProtocol>({
     role: 'replica',

@@ -24,7 +24,6 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-  renamedTo,
   type OptionFields,
   byName,
 } from '../../sim/internal.ts';
@@ -73,8 +72,6 @@ export interface RowClientOptions {
    * @defaultValue `'600ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly attempt?: Duration;
   /**
    * The think time between operations.
    * @defaultValue Exponential with a mean of 80 ms.
@@ -96,7 +93,6 @@ const ROW_CLIENT_OPTIONS: OptionFields<RowClientOptions> = {
   timestamps: true,
   deletes: true,
   timeout: true,
-  attempt: renamedTo('timeout'),
   think: true,
   until: true,
 };
@@ -113,8 +109,8 @@ type RowClientContext = Context<RowClientState>;
  * records the history.
  * @throws ConfigError if an option is invalid.
  */
-export function rowClient(given: RowClientOptions): Actor<RowClientState, Record<never, never>> {
-  const options = checkOptions(given, ROW_CLIENT_OPTIONS, 'rowClient');
+export function rowClient(options: RowClientOptions): Actor<RowClientState, Record<never, never>> {
+  checkOptions(options, ROW_CLIENT_OPTIONS, 'rowClient');
   const deadline = parsePeriod(options.timeout ?? ms(600), 'rowClient.timeout');
   const settings: Settings = { writes: [], timestamps: 'client', deletes: false, ...options, deadline };
   if (options.nodes.length === 0) throw new ConfigError('rowClient.nodes', options.nodes, 'at least one node');

@@ -1,5 +1,5 @@
 /** The options of a CDN cache. */
-import { checkOptions, renamedTo, type OptionFields } from '../../sim/internal.ts';
+import type { OptionFields } from '../../sim/internal.ts';
 import type { ServiceTimeOptions } from '../base/service-time.ts';
 import type { EvictionPolicy } from '../cache/policy.ts';
 import { HTTP_RULES_OPTIONS, type HttpRulesOptions } from './http-rules.ts';
@@ -66,7 +66,7 @@ export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOption
   readonly role?: string;
 }
 
-const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
+export const CDN_CACHE_OPTIONS: OptionFields<CdnCacheOptions<never>> = {
   ...HTTP_RULES_OPTIONS,
   ...REQUEST_RULES_OPTIONS,
   ...UPSTREAM_OPTIONS,
@@ -82,28 +82,5 @@ const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
   purges: true,
   clock: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   role: true,
 };
-
-/** The preset options that have a deprecated name, with that name. */
-const PRESET_ALIASES = { timeout: 'deadline', ignoreDirectives: 'overlooks' };
-
-/**
- * Resolves an option that is given under both names because a preset was spread beside it. As with any spread, the
- * later property wins.
- */
-function withPresetOverrides<S>(given: CdnCacheOptions<S>): CdnCacheOptions<S> {
-  if (typeof given !== 'object' || given === null) return given;
-  const options: Record<string, unknown> = { ...given };
-  const order = Object.keys(options);
-  for (const [name, alias] of Object.entries(PRESET_ALIASES)) {
-    if (options[name] === undefined || options[alias] === undefined) continue;
-    delete options[order.indexOf(name) < order.indexOf(alias) ? name : alias];
-  }
-  return options as unknown as CdnCacheOptions<S>;
-}
-
-/** @throws ConfigError if an option is unknown or missing. */
-export const checkCdnOptions = <S>(given: CdnCacheOptions<S>): CdnCacheOptions<S> =>
-  checkOptions(withPresetOverrides(given), OPTIONS, 'cdnCache');

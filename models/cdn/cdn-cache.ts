@@ -10,12 +10,12 @@
  * and fresh. Otherwise the URL is marked as uncacheable for a while, so that later requests do not queue in vain
  * (Varnish's hit-for-miss). A crash empties the cache.
  */
-import { compile, defineModel, oneOf, reject, s } from '../../sim/internal.ts';
+import { checkOptions, compile, defineModel, oneOf, reject, s } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, Micros, Sampler } from '../../sim/index.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { piecesIn } from './byte-ranges.ts';
-import { checkCdnOptions, type CdnCacheOptions } from './cdn-cache-options.ts';
+import { CDN_CACHE_OPTIONS, type CdnCacheOptions } from './cdn-cache-options.ts';
 import {
   responseForRequest,
   revalidationHeaders,
@@ -82,8 +82,8 @@ const ALONE_FOR = s(120);
  * in µs.
  * @throws ConfigError if an option is invalid.
  */
-export function cdnCache<S>(given: CdnCacheOptions<S>): Actor<CdnCacheState<S>, CdnCacheProtocol> {
-  const options = checkCdnOptions(given);
+export function cdnCache<S>(options: CdnCacheOptions<S>): Actor<CdnCacheState<S>, CdnCacheProtocol> {
+  checkOptions(options, CDN_CACHE_OPTIONS, 'cdnCache');
   const behaviour = new CdnBehaviour(options);
   return defineModel<CdnCacheState<S>, CdnCacheProtocol>({
     role: options.role ?? 'edge',

@@ -12,7 +12,6 @@ import {
   ms,
   parseDuration,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -42,8 +41,6 @@ export interface DownloaderOptions {
    * @defaultValue `true`
    */
   readonly ifRange?: boolean;
-  /** @deprecated Use `ifRange`. */
-  readonly checks?: boolean;
   /**
    * The delay between two range requests.
    * @defaultValue A constant 20 ms.
@@ -54,8 +51,6 @@ export interface DownloaderOptions {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The time on the client's clock after which no download starts.
    * @defaultValue No limit.
@@ -73,10 +68,8 @@ const OPTIONS: OptionFields<DownloaderOptions> = {
   urls: 'a list of at least one URL',
   size: true,
   ifRange: true,
-  checks: renamedTo('ifRange'),
   pause: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   until: true,
   role: true,
 };
@@ -93,8 +86,8 @@ type OwnContext = Context<DownloaderState>;
  * whose output is the body. Counters: `pieces`, and `anew` for downloads restarted because the resource changed.
  * @throws ConfigError if an option is invalid.
  */
-export function downloader(given: DownloaderOptions): Actor<DownloaderState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'downloader');
+export function downloader(options: DownloaderOptions): Actor<DownloaderState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'downloader');
   const loader = new Loader(options);
   return defineModel<DownloaderState, Record<never, never>>({
     role: options.role ?? 'reader',

@@ -10,7 +10,6 @@ import {
   numberWithin,
   oneOf,
   parseDuration,
-  renamedTo,
   s,
   type Duration,
   type Micros,
@@ -73,8 +72,6 @@ export interface HttpRulesOptions {
    * @defaultValue None.
    */
   readonly ignoreDirectives?: readonly string[];
-  /** @deprecated Use `ignoreDirectives`. */
-  readonly overlooks?: readonly string[];
   /**
    * The status codes of the responses that may be stored.
    * @defaultValue All that HTTP allows.
@@ -149,7 +146,6 @@ export const HTTP_RULES_OPTIONS: OptionFields<HttpRulesOptions> = {
   vary: true,
   targeted: true,
   ignoreDirectives: true,
-  overlooks: renamedTo('ignoreDirectives'),
   statuses: true,
   heuristic: true,
   apparentAge: true,

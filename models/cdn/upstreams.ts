@@ -1,5 +1,5 @@
 /** The upstream calls of a CDN cache: to a shield or the origin, with failover to a secondary origin. */
-import { CallError, ConfigError, oneOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/internal.ts';
+import { CallError, ConfigError, oneOf, parsePeriod, wholeNumber } from '../../sim/internal.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { isRetriedOn, RETRY_ON, type RetryOn } from '../base/retry-on.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
@@ -41,8 +41,6 @@ export interface UpstreamOptions {
    * @defaultValue `'10s'`, as in CloudFront.
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * Whether the upstreams speak the generic `ask` protocol instead of HTTP. Their responses have no caching headers, so
    * `defaultTtl` applies.
@@ -57,7 +55,6 @@ export const UPSTREAM_OPTIONS: OptionFields<UpstreamOptions> = {
   retryOn: true,
   finalCodes: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   asks: true,
 };
 

@@ -8,15 +8,7 @@
  *
  * `versioned` needs no purges. `/k1` is then an uncacheable redirect to an immutable URL that contains the version.
  */
-import {
-  CallError,
-  checkOptions,
-  compile,
-  defineModel,
-  parsePeriod,
-  renamedTo,
-  textDigest,
-} from '../../sim/internal.ts';
+import { CallError, checkOptions, compile, defineModel, parsePeriod, textDigest } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields, Sampler } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import { canonicalJson } from '../../sim/index.ts';
@@ -61,8 +53,6 @@ export interface WebOriginOptions extends ServiceTimeOptions {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'origin'`
@@ -77,9 +67,7 @@ const OPTIONS: OptionFields<WebOriginOptions> = {
   versioned: true,
   purges: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -94,8 +82,8 @@ type OriginContext = Context<WebOriginState>;
  * `requests`, `writes`, and `unchanged` for 304 responses.
  * @throws ConfigError if an option is invalid.
  */
-export function webOrigin(given: WebOriginOptions): Actor<WebOriginState, WebOriginProtocol> {
-  const options = checkOptions(given, OPTIONS, 'webOrigin');
+export function webOrigin(options: WebOriginOptions): Actor<WebOriginState, WebOriginProtocol> {
+  checkOptions(options, OPTIONS, 'webOrigin');
   const behaviour = new OriginBehaviour(options);
   return defineModel<WebOriginState, WebOriginProtocol>({
     role: options.role ?? 'origin',

@@ -1,5 +1,5 @@
 /** The options of a client, and the types of the requests that it sends. */
-import { renamedTo, type CallError, type OptionFields } from '../../sim/internal.ts';
+import { type CallError, type OptionFields } from '../../sim/internal.ts';
 import type { Context, Duration, MessageOf, NodeRef, Payload, RandomSource, RetryPolicy } from '../../sim/index.ts';
 import type { ClientState, ScheduledOperation } from './client-state.ts';
 import type { Routing } from './routing.ts';
@@ -71,15 +71,11 @@ export interface ClientOptions<P> {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The timeout for a whole operation, including all attempts and backoff. Must be positive.
    * @defaultValue No limit.
    */
   readonly overallTimeout?: Duration;
-  /** @deprecated Use `overallTimeout`. */
-  readonly overall?: Duration;
   /**
    * The retry policy, such as `fullJitter()`.
    * @defaultValue No retries.
@@ -136,9 +132,7 @@ export const CLIENT_OPTIONS: OptionFields<ClientOptions<never>> = {
   routing: true,
   redirect: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   overallTimeout: true,
-  overall: renamedTo('overallTimeout'),
   retry: true,
   policies: true,
   propagates: true,

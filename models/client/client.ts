@@ -57,8 +57,8 @@ type ClientContext = Context<ClientState>;
  * successful operations in µs, measured from the intended start.
  * @throws ConfigError if an option is invalid.
  */
-export function client<P>(given: ClientOptions<P>): Actor<ClientState, NoMessages> {
-  const options = checkOptions(given, CLIENT_OPTIONS, 'client');
+export function client<P>(options: ClientOptions<P>): Actor<ClientState, NoMessages> {
+  checkOptions(options, CLIENT_OPTIONS, 'client');
   const operations = new OperationRunner(options);
   const { workload } = options;
   if (typeof workload?.arrivals !== 'object')

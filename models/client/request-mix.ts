@@ -3,7 +3,7 @@
  * is unique in the run, so a check can tell which write a read has seen. Each operation has an idempotency key that all
  * its attempts share.
  */
-import { checkOptions, ConfigError, renamedTo, checkFraction, wholeNumber } from '../../sim/internal.ts';
+import { checkOptions, ConfigError, checkFraction, wholeNumber } from '../../sim/internal.ts';
 import type { OptionFields, RandomSource } from '../../sim/index.ts';
 import {
   DECLINED,
@@ -39,16 +39,12 @@ export interface RequestMixOptions {
    * @defaultValue `false`
    */
   readonly sideEffects?: boolean;
-  /** @deprecated Use `sideEffects`. */
-  readonly does?: boolean;
   /**
    * The number of users that the client represents. The idempotency key names the user: `shoppers.7-12` belongs to
    * `shoppers.7`. With `workload`, they are the users of its closed loop.
    * @defaultValue The client is a single user.
    */
   readonly users?: number | 'workload';
-  /** @deprecated Use `users`. */
-  readonly people?: number;
   /**
    * The `priority` of every request, as an integer from 0, which is the most important.
    * @defaultValue Requests have no `priority`, which servers treat as 0.
@@ -83,9 +79,7 @@ const OPTIONS: OptionFields<RequestMixOptions> = {
   skew: true,
   reads: true,
   sideEffects: true,
-  does: renamedTo('sideEffects'),
   users: true,
-  people: renamedTo('users'),
   priority: true,
   endpoints: true,
   shards: true,
@@ -104,8 +98,8 @@ export type RequestMix = Required<Pick<ClientOptions<ComponentProtocol>, 'operat
  * operations, and the input of a write or `do` is its idempotency key.
  * @throws ConfigError if an option is invalid.
  */
-export function requestMix(given: RequestMixOptions = {}): RequestMix {
-  const options = checkOptions(given, OPTIONS, 'requestMix');
+export function requestMix(options: RequestMixOptions = {}): RequestMix {
+  checkOptions(options, OPTIONS, 'requestMix');
   const { skew = 0, reads = 0.5, sideEffects = false, users, priority, endpoints } = options;
   checkFraction(reads, 'requestMix.reads');
   if (users !== undefined && users !== 'workload') wholeNumber(users, 'requestMix.users');

@@ -23,7 +23,6 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  renamedTo,
   wholeNumber,
   type OptionFields,
   type Actor,
@@ -71,16 +70,12 @@ export interface AutoscaledPoolOptions<P> {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The number of replicas to add at each evaluation while an alert is firing. If it is set, the pool handles `alert`
    * messages itself.
    * @defaultValue Alerts are forwarded like any other message.
    */
   readonly scaleOnAlert?: number;
-  /** @deprecated Use `scaleOnAlert`. */
-  readonly adds?: number;
   /**
    * The names of the alerts that trigger `scaleOnAlert`.
    * @defaultValue Any alert that the pool receives.
@@ -102,9 +97,7 @@ const AUTOSCALED_POOL_OPTIONS: OptionFields<AutoscaledPoolOptions<never>> = {
   stabilise: true,
   tolerance: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   scaleOnAlert: true,
-  adds: renamedTo('scaleOnAlert'),
   alerts: true,
   role: true,
 };
@@ -136,8 +129,8 @@ const SUSPECT_FOR = 1_000_000;
  * Pod Autoscaler. Counters: `forwarded`, `scaled`. Gauges: `replicas`, `ready`.
  * @throws ConfigError if an option is invalid.
  */
-export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<AutoscaledPoolState, P> {
-  const options = checkOptions(given, AUTOSCALED_POOL_OPTIONS, 'pool');
+export function autoscaledPool<P>(options: AutoscaledPoolOptions<P>): Actor<AutoscaledPoolState, P> {
+  checkOptions(options, AUTOSCALED_POOL_OPTIONS, 'pool');
   const { replicas, target, min = 1, tolerance = 0.1 } = options;
   wholeNumber(min, 'pool.min', { max: replicas.length });
   numberWithin(target, 'pool.target', { above: 0 });

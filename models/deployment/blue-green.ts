@@ -31,8 +31,8 @@ const OPTIONS: OptionFields<BlueGreenOptions> = { ...PROGRESS_OPTIONS, ...TRAFFI
  * at once. The next release swaps the two sets.
  * @throws ConfigError if an option is invalid.
  */
-export function blueGreen(given: BlueGreenOptions): RolloutStrategy {
-  const options = checkOptions(given, OPTIONS, 'blueGreen');
+export function blueGreen(options: BlueGreenOptions): RolloutStrategy {
+  checkOptions(options, OPTIONS, 'blueGreen');
   const pace = readProgressOptions(options, 'blueGreen');
   const traffic = new Traffic(options, 'blueGreen');
   const analysis = options.analysis && canaryAnalysis(options.analysis);

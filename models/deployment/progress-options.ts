@@ -3,7 +3,6 @@ import {
   ConfigError,
   parseDuration,
   parsePeriod,
-  renamedTo,
   type Duration,
   type Flow,
   type OptionFields,
@@ -27,15 +26,12 @@ export interface ProgressOptions {
    * @defaultValue `false`
    */
   readonly rollBack?: boolean;
-  /** @deprecated Use `rollBack`. */
-  readonly takesBack?: boolean;
 }
 
 export const PROGRESS_OPTIONS: OptionFields<ProgressOptions> = {
   minReady: true,
   progressDeadline: true,
   rollBack: true,
-  takesBack: renamedTo('rollBack'),
 };
 
 export interface ProgressSettings extends ProgressLimits {

@@ -12,8 +12,8 @@ export type RecreateOptions = ProgressOptions;
  * Creates Kubernetes' recreate deployment strategy, which stops all old servers before it starts new ones.
  * @throws ConfigError if an option is invalid.
  */
-export function recreate(given: RecreateOptions = {}): RolloutStrategy {
-  const options = checkOptions(given, PROGRESS_OPTIONS, 'recreate');
+export function recreate(options: RecreateOptions = {}): RolloutStrategy {
+  checkOptions(options, PROGRESS_OPTIONS, 'recreate');
   return {
     name: 'recreate',
     fits: () => undefined,

@@ -20,8 +20,8 @@ const ROLLING: OptionFields<RollingOptions> = { ...PROGRESS_OPTIONS, ...SURGE };
  * allows.
  * @throws ConfigError if an option is invalid.
  */
-export function rolling(given: RollingOptions = {}): RolloutStrategy {
-  const options = checkOptions(given, ROLLING, 'rolling');
+export function rolling(options: RollingOptions = {}): RolloutStrategy {
+  checkOptions(options, ROLLING, 'rolling');
   const pace = readProgressOptions(options, 'rolling');
   const updateOf = (servers: number, replicas: number) =>
     rollingUpdate(surgeWithin(options, servers, replicas, 'rolling'));

@@ -8,15 +8,7 @@
  *
  * With any method, an alert from a monitor triggers a rollback (see alert-rollback.ts).
  */
-import {
-  checkOptions,
-  ConfigError,
-  defineModel,
-  parseDuration,
-  renamedTo,
-  s,
-  wholeNumber,
-} from '../../sim/internal.ts';
+import { checkOptions, ConfigError, defineModel, parseDuration, s, wholeNumber } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { AlertProtocol } from '../monitoring/monitor.ts';
 import { AlertRollback, type AlertRollbackOptions } from './alert-rollback.ts';
@@ -58,8 +50,6 @@ export interface RolloutOptions extends AlertRollbackOptions {
    * @defaultValue `1`
    */
   readonly batchSize?: number;
-  /** @deprecated Use `batchSize`. */
-  readonly atOnce?: number;
   /**
    * Deploys to a few canary servers first, and rolls back if they fail.
    * @defaultValue No canary.
@@ -71,8 +61,6 @@ export interface RolloutOptions extends AlertRollbackOptions {
    * @defaultValue `'10s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
   /**
    * The deployment strategy, such as `rolling()`. It cannot be combined with `batchSize`, `canary` or `maxWait`.
    * @defaultValue Servers are updated in place, in batches.
@@ -91,10 +79,8 @@ const OPTIONS: OptionFields<RolloutOptions> = {
   to: 'the version to release',
   at: 'the start time',
   batchSize: true,
-  atOnce: renamedTo('batchSize'),
   canary: true,
   maxWait: true,
-  patience: renamedTo('maxWait'),
   strategy: true,
   replicas: true,
   alerts: true,
@@ -121,8 +107,8 @@ const AGAIN = s(1);
  * progress survive a crash.
  * @throws ConfigError if an option is invalid.
  */
-export function rollout(given: RolloutOptions): Actor<RolloutState, AlertProtocol> {
-  const options = checkOptions(given, OPTIONS, 'rollout');
+export function rollout(options: RolloutOptions): Actor<RolloutState, AlertProtocol> {
+  checkOptions(options, OPTIONS, 'rollout');
   const calledOff = new AlertRollback(options);
   const work =
     options.strategy === undefined

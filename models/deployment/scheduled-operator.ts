@@ -91,9 +91,9 @@ const PROGRESS = 'progress';
  * @throws ConfigError if an option is invalid.
  */
 export function scheduledOperator(
-  given: ScheduledOperatorOptions,
+  options: ScheduledOperatorOptions,
 ): Actor<ScheduledOperatorState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'scheduledOperator');
+  checkOptions(options, OPTIONS, 'scheduledOperator');
   const pause = parsePeriod(options.retryEvery ?? '200ms', 'scheduledOperator.retryEvery');
   const actions = options.actions
     .map((action, i) => timedAction(action, `scheduledOperator.actions[${i}]`))

@@ -58,8 +58,8 @@ type ReadStep = { readonly weight: number } | { readonly pause: Micros };
  * version receives only its servers' share of the requests.
  * @throws ConfigError if an option is invalid.
  */
-export function steppedCanary(given: SteppedCanaryOptions): RolloutStrategy {
-  const options = checkOptions(given, OPTIONS, 'steppedCanary');
+export function steppedCanary(options: SteppedCanaryOptions): RolloutStrategy {
+  checkOptions(options, OPTIONS, 'steppedCanary');
   const pace = readProgressOptions(options, 'steppedCanary');
   const steps = options.steps.map((step, i) => stepOf(step, `steppedCanary.steps[${i}]`));
   const analysis = options.analysis && canaryAnalysis(options.analysis);

@@ -91,8 +91,8 @@ export function stepWeights(stepWeight: number, maxWeight: number): readonly num
  * rolls a bad version back after `interval` · `threshold`.
  * @throws ConfigError if an option is invalid.
  */
-export function trafficCanary(given: TrafficCanaryOptions): RolloutStrategy {
-  const options = checkOptions(given, OPTIONS, 'trafficCanary');
+export function trafficCanary(options: TrafficCanaryOptions): RolloutStrategy {
+  checkOptions(options, OPTIONS, 'trafficCanary');
   return new TrafficCanary(options);
 }
 

@@ -18,7 +18,6 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  renamedTo,
   s,
   checkMethods,
   type Actor,
@@ -64,15 +63,11 @@ export interface TrafficSplitOptions extends Partial<TrafficRoute> {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The latency above which a response counts as a failure in the statistics. Must be positive.
    * @defaultValue No limit other than the timeout.
    */
   readonly maxLatency?: Duration;
-  /** @deprecated Use `maxLatency`. */
-  readonly late?: Duration;
 }
 
 const OPTIONS: OptionFields<TrafficSplitOptions> = {
@@ -84,9 +79,7 @@ const OPTIONS: OptionFields<TrafficSplitOptions> = {
   isTester: true,
   copy: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   maxLatency: true,
-  late: renamedTo('maxLatency'),
 };
 
 export interface TrafficRoute {
@@ -129,9 +122,9 @@ const ABOUT = 'a function of a message and its payload';
  * @throws ConfigError if an option is invalid.
  */
 export function trafficSplit<P = ComponentProtocol>(
-  given: TrafficSplitOptions,
+  options: TrafficSplitOptions,
 ): Actor<TrafficSplitState, TrafficSplitProtocol & P> {
-  const options = checkOptions(given, OPTIONS, 'trafficSplit');
+  checkOptions(options, OPTIONS, 'trafficSplit');
   const behaviour = new TrafficSplitBehaviour(options);
   const initial = (route: TrafficRoute): TrafficSplitState => ({ route, seen: behaviour.nothingSeen() });
   const actor: Actor<TrafficSplitState, TrafficSplitProtocol> = {

@@ -9,7 +9,6 @@ import {
   numberWithin,
   parseDuration,
   parsePeriod,
-  renamedTo,
   type Distribution,
   type Duration,
   type Micros,
@@ -31,8 +30,6 @@ export interface ServerVersion {
    * @defaultValue A constant 1 ms.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The factor for the CPU time of each request, above 0.
    * @defaultValue `1`
@@ -63,7 +60,7 @@ export interface ServerVersion {
 }
 
 /** The error rate and service time of a version while a feature flag is on. */
-export interface FlaggedBehaviour extends Pick<ServerVersion, 'errorRate' | 'serviceTime' | 'service'> {
+export interface FlaggedBehaviour extends Pick<ServerVersion, 'errorRate' | 'serviceTime'> {
   /** The name of the feature flag. */
   readonly flag: string;
 }
@@ -71,7 +68,6 @@ export interface FlaggedBehaviour extends Pick<ServerVersion, 'errorRate' | 'ser
 const VERSION: OptionFields<ServerVersion> = {
   errorRate: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   slowdown: true,
   startUp: true,
   getsReady: true,
@@ -83,7 +79,6 @@ const FLAGGED: OptionFields<FlaggedBehaviour> = {
   flag: 'the name of a flag',
   errorRate: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
 };
 
 export interface WarmUpOptions {
@@ -161,8 +156,6 @@ export interface VersionedServerOptions {
    * @defaultValue Only errors count as failures.
    */
   readonly maxLatency?: Duration;
-  /** @deprecated Use `maxLatency`. */
-  readonly late?: Duration;
   /**
    * The table that holds the server's data. Each version specifies the columns that it uses.
    * @defaultValue No table.
@@ -206,7 +199,6 @@ export const OPTIONS: OptionFields<VersionedServerOptions> = {
   grace: true,
   warmUp: true,
   maxLatency: true,
-  late: renamedTo('maxLatency'),
   table: true,
   calls: true,
   flags: true,

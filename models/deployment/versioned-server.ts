@@ -112,9 +112,9 @@ const LONG = s(1_000_000);
  * @throws ConfigError if an option is invalid.
  */
 export function versionedServer(
-  given: VersionedServerOptions,
+  options: VersionedServerOptions,
 ): Actor<VersionedServerState, ComponentProtocol & DeployProtocol> {
-  const options = checkOptions(given, OPTIONS, 'versionedServer');
+  checkOptions(options, OPTIONS, 'versionedServer');
   const behaviour = new VersionedServerBehaviour(options);
   const actor = deployable(behaviour);
   return defineModel(behaviour.handler === undefined ? actor : withProbes(actor, behaviour, behaviour.handler));

@@ -10,7 +10,6 @@ import {
   defineModel,
   oneOf,
   parsePeriod,
-  renamedTo,
   s,
   wholeNumber,
   type Actor,
@@ -27,10 +26,8 @@ import type { CheckedProtocol, NameServerProtocol } from './dns-protocol.ts';
 export interface HealthCheckerOptions {
   /** The addresses to check. */
   readonly targets: readonly NodeRef<CheckedProtocol>[];
-  /** The name servers that receive the results. Required. */
-  readonly notify?: readonly NodeRef<NameServerProtocol>[];
-  /** @deprecated Use `notify`. */
-  readonly tells?: readonly NodeRef<NameServerProtocol>[];
+  /** The name servers that receive the results. */
+  readonly notify: readonly NodeRef<NameServerProtocol>[];
   /**
    * The interval between checks. Route 53's fast interval is 10 s. Must be positive.
    * @defaultValue `'30s'`
@@ -77,7 +74,6 @@ export interface HealthCheckerOptions {
 const OPTIONS: OptionFields<HealthCheckerOptions> = {
   targets: 'a list of addresses',
   notify: 'a list of name servers',
-  tells: renamedTo('notify'),
   interval: true,
   timeout: true,
   threshold: true,
@@ -101,8 +97,8 @@ export interface HealthCheckerState {
  * 53. Counters: `checks`, `failures`, and `lagging` for checks that passed while the address's data was too old.
  * @throws ConfigError if an option is invalid.
  */
-export function healthChecker(given: HealthCheckerOptions): Actor<HealthCheckerState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'healthChecker');
+export function healthChecker(options: HealthCheckerOptions): Actor<HealthCheckerState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'healthChecker');
   const { targets, role = 'checker' } = options;
   const afterCrash = oneOf(options.afterCrash ?? 'healthy', ['healthy', 'unknown'], 'healthChecker.afterCrash');
   const checks = new Checks(options);
@@ -194,7 +190,6 @@ class Checks {
     const { isHealthy, unconfirmed } = ctx.state.found[index] as Verdict;
     if (unconfirmed !== undefined) return;
     const { id: target } = this.options.targets[index] as NodeRef;
-    for (const server of this.options.notify ?? [])
-      ctx.send(server, 'report', { checker: ctx.self.id, target, isHealthy });
+    for (const server of this.options.notify) ctx.send(server, 'report', { checker: ctx.self.id, target, isHealthy });
   }
 }

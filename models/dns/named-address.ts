@@ -6,7 +6,7 @@
  * After a failure, the stub resolves the name again and prefers an address other than the one that failed. It never
  * retries a request that may have taken effect.
  */
-import { CallError, checkOptions, defineModel, parsePeriod, reject, renamedTo, s } from '../../sim/internal.ts';
+import { CallError, checkOptions, defineModel, parsePeriod, reject, s } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ResolverProtocol } from './dns-protocol.ts';
 
@@ -28,8 +28,6 @@ export interface NamedAddressOptions {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'name'`
@@ -43,7 +41,6 @@ const OPTIONS: OptionFields<NamedAddressOptions> = {
   region: 'the name of a region',
   connectedFor: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -58,8 +55,8 @@ export interface NamedAddressState {
  * `connections`, `failures`.
  * @throws ConfigError if an option is invalid.
  */
-export function namedAddress<P>(given: NamedAddressOptions): Actor<NamedAddressState, P> {
-  const options = checkOptions(given, OPTIONS, 'namedAddress');
+export function namedAddress<P>(options: NamedAddressOptions): Actor<NamedAddressState, P> {
+  checkOptions(options, OPTIONS, 'namedAddress');
   const { name, region, role = 'name' } = options;
   const timeout = parsePeriod(options.timeout ?? s(1), 'namedAddress.timeout');
   const life =

@@ -16,7 +16,6 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  renamedTo,
   s,
   type Actor,
   type Context,
@@ -37,8 +36,6 @@ export interface ResolverOptions {
    * @defaultValue `0`
    */
   readonly minTtl?: Duration;
-  /** @deprecated Use `minTtl`. */
-  readonly holds?: Duration;
   /**
    * How long expired answers are served while no name server responds (RFC 8767). Many resolvers use a day.
    * After a failed query, they are served at once for 30 s before the name servers are tried again.
@@ -56,8 +53,6 @@ export interface ResolverOptions {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'resolver'`
@@ -68,11 +63,9 @@ export interface ResolverOptions {
 const OPTIONS: OptionFields<ResolverOptions> = {
   servers: 'a list of name servers',
   minTtl: true,
-  holds: renamedTo('minTtl'),
   staleFor: true,
   clock: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -94,8 +87,8 @@ function serveStale({ addresses }: NameAnswer, ctx: Context<ResolverState>): Nam
  * `stale`.
  * @throws ConfigError if an option is invalid.
  */
-export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverProtocol> {
-  const options = checkOptions(given, OPTIONS, 'resolver');
+export function resolver(options: ResolverOptions): Actor<ResolverState, ResolverProtocol> {
+  checkOptions(options, OPTIONS, 'resolver');
   const { servers, role = 'resolver' } = options;
   const holds = parseDuration(options.minTtl ?? 0, 'resolver.minTtl');
   const staleFor = parseDuration(options.staleFor ?? 0, 'resolver.staleFor');

@@ -2,7 +2,7 @@
  * DNS routing policies, which select the records for an answer. A policy chooses among the healthy records as if the
  * others did not exist. This matches Route 53, which chooses again if the chosen record is unhealthy.
  */
-import { checkOptions, ConfigError, numberWithin, renamedTo, wholeNumber } from '../../sim/internal.ts';
+import { checkOptions, ConfigError, numberWithin, wholeNumber } from '../../sim/internal.ts';
 import type { NodeRef, OptionFields, RandomStream } from '../../sim/index.ts';
 
 export interface AddressRecord {
@@ -121,19 +121,17 @@ export interface MultivalueOptions {
    * @defaultValue `8`
    */
   readonly max?: number;
-  /** @deprecated Use `max`. */
-  readonly most?: number;
 }
 
-const MULTIVALUE_OPTIONS: OptionFields<MultivalueOptions> = { max: true, most: renamedTo('max') };
+const MULTIVALUE_OPTIONS: OptionFields<MultivalueOptions> = { max: true };
 
 /**
  * Creates a multivalue routing policy, which returns several addresses in random order so that clients can fail over
  * themselves.
  * @throws ConfigError if an option is invalid.
  */
-export function multivalueRouting(given: MultivalueOptions = {}): RoutingPolicy {
-  const options = checkOptions(given, MULTIVALUE_OPTIONS, 'multivalueRouting');
+export function multivalueRouting(options: MultivalueOptions = {}): RoutingPolicy {
+  checkOptions(options, MULTIVALUE_OPTIONS, 'multivalueRouting');
   const most = wholeNumber(options.max ?? 8, 'multivalueRouting.max');
   return {
     name: 'multivalue',

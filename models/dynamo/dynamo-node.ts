@@ -65,8 +65,8 @@ const BOOT_AGAIN = ms(100);
  * Creates a node of a Dynamo-style store with sloppy quorums, hinted handoff, read repair and Merkle-tree anti-entropy.
  * @throws ConfigError if an option is invalid.
  */
-export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProtocol & ComponentProtocol> {
-  const options = checkOptions(given, DYNAMO_OPTIONS, 'dynamo');
+export function dynamoNode(options: DynamoOptions): Actor<DynamoState, DynamoProtocol & ComponentProtocol> {
+  checkOptions(options, DYNAMO_OPTIONS, 'dynamo');
   const settings = dynamoSettings(options);
   return defineModel<DynamoState, DynamoProtocol & ComponentProtocol>({
     role: 'replica',

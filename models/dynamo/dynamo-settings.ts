@@ -7,7 +7,6 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
-  renamedTo,
   s,
   wholeNumber,
   type Distribution,
@@ -127,8 +126,6 @@ export interface DynamoOptions {
    * @defaultValue `'100ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly attempt?: Duration;
   /**
    * How long a node avoids a peer that it considers unreachable.
    * @defaultValue `'1s'`
@@ -139,8 +136,6 @@ export interface DynamoOptions {
    * @defaultValue `'400ms'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
   /**
    * The number of key ranges, at least 1.
    * @defaultValue `16`
@@ -239,10 +234,8 @@ export const DYNAMO_OPTIONS: OptionFields<DynamoOptions> = {
   bloomBitsPerKey: true,
   tableRead: true,
   timeout: true,
-  attempt: renamedTo('timeout'),
   suspectFor: true,
   maxWait: true,
-  patience: renamedTo('maxWait'),
   ranges: true,
   virtualNodes: true,
   treeDepth: true,

@@ -19,7 +19,6 @@ import {
   oneOf,
   parseDuration,
   reject,
-  renamedTo,
   us,
   wholeNumber,
   type Actor,
@@ -98,8 +97,6 @@ export interface EngineStoreOptions<S extends EngineState> extends DeadlineOptio
    * @defaultValue No CPU time.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The CPU time to compact or write one row or page in the background.
    * @defaultValue `'1us'`
@@ -135,7 +132,6 @@ const ENGINE_STORE_OPTIONS: OptionFields<EngineStoreOptions<EngineState>> = {
   every: true,
   afterFailedSync: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   rowTime: true,
   readTime: true,
   slowBy: true,
@@ -179,9 +175,9 @@ export const EMPTY_DISK: Pick<EngineDisk, 'read' | 'log' | 'damage'> = {
  * summary shows write, read and space amplification, and the total seconds of write stalls.
  */
 export function engineStore<S extends EngineState>(
-  given: EngineStoreOptions<S>,
+  options: EngineStoreOptions<S>,
 ): Actor<EngineStoreState<S>, KvProtocol & ComponentProtocol & ScanProtocol> {
-  const options = checkOptions(given, ENGINE_STORE_OPTIONS, 'engineStore');
+  checkOptions(options, ENGINE_STORE_OPTIONS, 'engineStore');
   const { engine } = options;
   const store = new EngineServer(options);
   const fresh = (disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>): EngineStoreState<S> => {

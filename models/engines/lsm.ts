@@ -14,7 +14,6 @@ import {
   numberWithin,
   oneOf,
   parsePeriod,
-  renamedTo,
   s,
   wholeNumber,
   type Duration,
@@ -81,8 +80,6 @@ export interface LsmOptions {
    * @defaultValue `4`
    */
   readonly compactionTrigger?: number;
-  /** @deprecated Use `compactionTrigger`. */
-  readonly gather?: number;
   /**
    * The size limits of the levels in `levelled` compaction. `static`: each is `ratio` times the previous one.
    * `dynamic`: each is a fraction of the last level's actual size, which saves space.
@@ -148,7 +145,6 @@ const LSM_OPTIONS: OptionFields<LsmOptions> = {
   keepRows: true,
   memoryRows: true,
   compactionTrigger: true,
-  gather: renamedTo('compactionTrigger'),
   targets: true,
   dropsTables: true,
   dropsTombstones: true,
@@ -199,8 +195,8 @@ export function lsm(options: LsmOptions = {}): StorageEngine<LsmState> {
   };
 }
 
-function settingsFrom(given: LsmOptions): LsmSettings {
-  const options = checkOptions(given, LSM_OPTIONS, 'lsm');
+function settingsFrom(options: LsmOptions): LsmSettings {
+  checkOptions(options, LSM_OPTIONS, 'lsm');
   const { compaction = 'levelled', memoryRows = 1_000, compactionTrigger = 4, slowFrom = 20, stopFrom = 36 } = options;
   const { bitsPerKey = 10, filters = 'even', recovery = 'point-in-time' } = options;
   const { targets = 'static', dropsTables = 'after-manifest', dropsTombstones = 'oldest-table' } = options;

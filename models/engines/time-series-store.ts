@@ -18,7 +18,6 @@ import {
   type Actor,
   type Duration,
   type OptionFields,
-  renamedTo,
 } from '../../sim/internal.ts';
 import { NO_COMMITS } from './engine-commit.ts';
 import { costsOf } from './engine-costs.ts';
@@ -70,16 +69,7 @@ export interface TimeSeriesProtocol {
 
 type Committed = Pick<
   EngineStoreOptions<TimeSeriesState>,
-  | 'fsync'
-  | 'groupDelay'
-  | 'siblings'
-  | 'every'
-  | 'afterFailedSync'
-  | 'serviceTime'
-  | 'service'
-  | 'rowTime'
-  | 'slowBy'
-  | 'role'
+  'fsync' | 'groupDelay' | 'siblings' | 'every' | 'afterFailedSync' | 'serviceTime' | 'rowTime' | 'slowBy' | 'role'
 >;
 
 export interface TimeSeriesStoreOptions extends Committed {
@@ -93,8 +83,6 @@ export interface TimeSeriesStoreOptions extends Committed {
    * @defaultValue `'10m'`, as in Prometheus.
    */
   readonly maxAhead?: Duration;
-  /** @deprecated Use `maxAhead`. */
-  readonly ahead?: Duration;
   /**
    * The timestamp that corresponds to clock time 0, in milliseconds. A positive epoch allows clocks to be set back
    * before the start of the run.
@@ -112,7 +100,6 @@ export interface TimeSeriesStoreOptions extends Committed {
 const TIME_SERIES_STORE_OPTIONS: OptionFields<TimeSeriesStoreOptions> = {
   engine: true,
   maxAhead: true,
-  ahead: renamedTo('maxAhead'),
   epoch: true,
   stampedBy: true,
   fsync: true,
@@ -121,7 +108,6 @@ const TIME_SERIES_STORE_OPTIONS: OptionFields<TimeSeriesStoreOptions> = {
   every: true,
   afterFailedSync: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   rowTime: true,
   slowBy: true,
   role: true,
@@ -138,9 +124,9 @@ const NOTED_DELAY = 100;
  * `write stall`, in µs.
  */
 export function timeSeriesStore(
-  given: TimeSeriesStoreOptions = {},
+  options: TimeSeriesStoreOptions = {},
 ): Actor<EngineStoreState<TimeSeriesState>, TimeSeriesProtocol> {
-  const options = checkOptions(given, TIME_SERIES_STORE_OPTIONS, 'timeSeriesStore');
+  checkOptions(options, TIME_SERIES_STORE_OPTIONS, 'timeSeriesStore');
   const { engine = timeSeries(), maxAhead = '10m', epoch = 0, stampedBy = 'source', ...others } = options;
   const stamps = oneOf(stampedBy, ['source', 'store'], 'timeSeriesStore.stampedBy') === 'store';
   const latest =

@@ -24,7 +24,6 @@ import {
   oneOf,
   parseDuration,
   reject,
-  renamedTo,
   wholeNumber,
   type Duration,
   type OptionFields,
@@ -92,8 +91,6 @@ export interface TimeSeriesOptions {
    * @defaultValue `150_000`
    */
   readonly maxSeries?: number;
-  /** @deprecated Use `maxSeries`. */
-  readonly mostSeries?: number;
   /**
    * The recovery mode for a damaged WAL.
    * @defaultValue `'point-in-time'`
@@ -108,7 +105,6 @@ const TIME_SERIES_OPTIONS: OptionFields<TimeSeriesOptions> = {
   outOfOrder: true,
   duplicates: true,
   maxSeries: true,
-  mostSeries: renamedTo('maxSeries'),
   recovery: true,
 };
 
@@ -196,8 +192,8 @@ export function readSamples(host: Host, series: string, range?: TimeRange): read
   return samples;
 }
 
-function settingsFrom(given: TimeSeriesOptions): TimeSeriesSettings {
-  const options = checkOptions(given, TIME_SERIES_OPTIONS, 'timeSeries');
+function settingsFrom(options: TimeSeriesOptions): TimeSeriesSettings {
+  checkOptions(options, TIME_SERIES_OPTIONS, 'timeSeries');
   const { keepBytes = Infinity, duplicates = 'refuse', maxSeries = 150_000, recovery = 'point-in-time' } = options;
   const interval = milliseconds(options.interval ?? '2h', 'timeSeries.interval', [ms(1), ms(2 ** 31)]);
   const retention = milliseconds(options.retention ?? '360h', 'timeSeries.retention', [ms(interval)]);

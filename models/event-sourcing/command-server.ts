@@ -21,7 +21,6 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -93,15 +92,11 @@ export interface CommandServerOptions<V, C> extends Fold<V> {
    * @defaultValue `'1ms'`
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The timeout for a request to the store. Must be positive.
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'server'`
@@ -121,9 +116,7 @@ const OPTIONS: OptionFields<CommandServerOptions<unknown, unknown>> = {
   attempts: true,
   snapshotEvery: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -165,9 +158,9 @@ type ServerContext<V> = Context<CommandServerState<V>>;
  * @throws ConfigError if an option is invalid.
  */
 export function commandServer<V, C>(
-  given: CommandServerOptions<V, C>,
+  options: CommandServerOptions<V, C>,
 ): Actor<CommandServerState<V>, CommandProtocol<C>> {
-  const options = checkOptions(given, OPTIONS, 'commandServer');
+  checkOptions(options, OPTIONS, 'commandServer');
   const handler = new CommandHandler(options);
   return defineModel<CommandServerState<V>, CommandProtocol<C>>({
     role: options.role ?? 'server',

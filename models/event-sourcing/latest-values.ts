@@ -1,12 +1,12 @@
 /** The simplest projection of an event store: the last value that `ask` wrote to each key. */
-import { checkOptions, type Actor, type OptionFields, renamedTo } from '../../sim/internal.ts';
+import { checkOptions, type Actor, type OptionFields } from '../../sim/internal.ts';
 import { projection, type ProjectionOptions, type ProjectionProtocol, type ProjectionState } from './projection.ts';
 import { ASKED } from './stored-event.ts';
 
 /** The options of `latestValues`. They have the same meaning as in `projection`. */
 export type LatestValuesOptions = Pick<
   ProjectionOptions<unknown>,
-  'store' | 'gaps' | 'lag' | 'timeout' | 'serviceTime' | 'service'
+  'store' | 'gaps' | 'lag' | 'timeout' | 'serviceTime'
 >;
 
 const OPTIONS: OptionFields<LatestValuesOptions> = {
@@ -15,7 +15,6 @@ const OPTIONS: OptionFields<LatestValuesOptions> = {
   lag: true,
   timeout: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
 };
 
 /**
@@ -24,9 +23,9 @@ const OPTIONS: OptionFields<LatestValuesOptions> = {
  * @throws ConfigError if an option is invalid.
  */
 export function latestValues(
-  given: LatestValuesOptions,
+  options: LatestValuesOptions,
 ): Actor<ProjectionState<Map<string, unknown>>, ProjectionProtocol> {
-  const options = checkOptions(given, OPTIONS, 'latestValues');
+  checkOptions(options, OPTIONS, 'latestValues');
   return projection<Map<string, unknown>>({
     ...options,
     initial: () => new Map(),

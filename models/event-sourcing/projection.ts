@@ -25,7 +25,6 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  renamedTo,
   s,
   us,
   wholeNumber,
@@ -56,10 +55,8 @@ import { readSentence } from '../base/sentences.ts';
 export interface ProjectionOptions<V> extends Fold<V> {
   /** The `eventStore` to subscribe to. */
   readonly store: NodeRef<EventStoreProtocol>;
-  /** Returns the view's value for a key. Required. */
-  readonly query?: (view: V, key: string) => unknown;
-  /** @deprecated Use `query`. */
-  readonly look?: (view: V, key: string) => unknown;
+  /** Returns the view's value for a key. */
+  readonly query: (view: V, key: string) => unknown;
   /**
    * The reducer for rebuilt views.
    * @defaultValue The same `initial` and `apply`.
@@ -94,8 +91,6 @@ export interface ProjectionOptions<V> extends Fold<V> {
    * @defaultValue `'together'`
    */
   readonly checkpoint?: 'together' | 'apart';
-  /** @deprecated Use `checkpoint`. */
-  readonly keeps?: 'together' | 'apart';
   /**
    * The number of events between snapshots. At least 1.
    * @defaultValue `100`
@@ -111,15 +106,11 @@ export interface ProjectionOptions<V> extends Fold<V> {
    * @defaultValue `'20us'`
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The timeout for a request to the store, in addition to the long-poll time. Must be positive.
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The least time from an event to its application, as behind a poller or a broker.
    * @defaultValue `0`
@@ -132,20 +123,16 @@ const OPTIONS: OptionFields<ProjectionOptions<unknown>> = {
   initial: 'a function that returns the empty view',
   apply: 'a function that applies an event to the view',
   query: 'a function that returns the value of a key in the view',
-  look: renamedTo('query'),
   revised: true,
   keys: true,
   gaps: true,
   maxGapOffset: true,
   gapTimeout: true,
   checkpoint: true,
-  keeps: renamedTo('checkpoint'),
   snapshotEvery: true,
   batch: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   timeout: true,
-  deadline: renamedTo('timeout'),
   lag: true,
 };
 
@@ -184,8 +171,8 @@ const FOLLOWED = 'followed';
  *
  * @throws ConfigError if an option is invalid.
  */
-export function projection<V>(given: ProjectionOptions<V>): Actor<ProjectionState<V>, ProjectionProtocol> {
-  const options = checkOptions(given, OPTIONS, 'projection');
+export function projection<V>(options: ProjectionOptions<V>): Actor<ProjectionState<V>, ProjectionProtocol> {
+  checkOptions(options, OPTIONS, 'projection');
   const projector = new Projector(options);
   return defineModel<ProjectionState<V>, ProjectionProtocol>({
     role: 'projection',
@@ -212,7 +199,6 @@ export function projection<V>(given: ProjectionOptions<V>): Actor<ProjectionStat
 /** The behaviour of a projection. It holds only options, no state. */
 class Projector<V> {
   private readonly options: ProjectionOptions<V>;
-  private readonly query: (view: V, key: string) => unknown;
   private readonly remembersGaps: boolean;
   private readonly keepsTogether: boolean;
   private readonly maxGapOffset: number;
@@ -226,7 +212,6 @@ class Projector<V> {
   constructor(options: ProjectionOptions<V>) {
     const { gaps = 'remembered', checkpoint = 'together', gapTimeout = s(60), timeout = ms(200) } = options;
     this.options = options;
-    this.query = options.query as Projector<V>['query'];
     this.remembersGaps = oneOf(gaps, ['remembered', 'skipped'], 'projection.gaps') === 'remembered';
     this.keepsTogether = oneOf(checkpoint, ['together', 'apart'], 'projection.checkpoint') === 'together';
     this.maxGapOffset = wholeNumber(options.maxGapOffset ?? 10_000, 'projection.maxGapOffset');
@@ -357,7 +342,7 @@ class Projector<V> {
       hasFollowed(followed, position),
     );
     const { view, followed } = ctx.state;
-    const value = copyOf(this.query(view, key));
+    const value = copyOf(this.options.query(view, key));
     ctx.narrator?.say(`${readSentence(key, value, ctx)}; its view is at position ${followed.position}`);
     return { value, position: followed.position };
   }

@@ -9,7 +9,6 @@ import {
   type Distribution,
   type Flow,
   type OptionFields,
-  renamedTo,
 } from '../../sim/internal.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
@@ -41,8 +40,6 @@ export interface ReactionTask {
    * @defaultValue `'1ms'`
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The downstream calls to make, as in a server. They use the event's id as their idempotency key.
    * @defaultValue None.
@@ -57,7 +54,6 @@ export interface ReactionTask {
 
 const TASK_OPTIONS: OptionFields<ReactionTask> = {
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   calls: true,
   appends: true,
 };

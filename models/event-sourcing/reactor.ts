@@ -15,7 +15,6 @@ import {
   ms,
   oneOf,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Duration,
@@ -41,15 +40,11 @@ export interface ReactorOptions {
    * @defaultValue `'afterwards'`
    */
   readonly checkpoint?: 'afterwards' | 'first';
-  /** @deprecated Use `checkpoint`. */
-  readonly remembers?: 'afterwards' | 'first';
   /**
    * The maximum number of events that are handled concurrently. At least 1.
    * @defaultValue `20`
    */
   readonly concurrency?: number;
-  /** @deprecated Use `concurrency`. */
-  readonly atOnce?: number;
   /**
    * Whether the events of one stream are handled sequentially.
    * @defaultValue `false`
@@ -60,8 +55,6 @@ export interface ReactorOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'reactor'`
@@ -73,12 +66,9 @@ const OPTIONS: OptionFields<ReactorOptions> = {
   store: 'an eventStore node',
   reactions: 'an object with a function or task for each event type',
   checkpoint: true,
-  remembers: renamedTo('checkpoint'),
   concurrency: true,
-  atOnce: renamedTo('concurrency'),
   inOrder: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -96,8 +86,8 @@ const MAX_GAP_OFFSET = 10_000;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function reactor(given: ReactorOptions): Actor<ReactorState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'reactor');
+export function reactor(options: ReactorOptions): Actor<ReactorState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'reactor');
   const handler = new EventHandler(options);
   const begun = (
     ctx: ReactorContext,

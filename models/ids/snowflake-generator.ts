@@ -23,7 +23,6 @@ import {
   oneOf,
   parseDuration,
   reject,
-  renamedTo,
   type Actor,
   type Context,
   type Duration,
@@ -61,8 +60,6 @@ export interface SnowflakeGeneratorOptions {
    * @defaultValue `'500ms'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly waitAtMost?: Duration;
   /**
    * The length of each range of timestamps that the generator reserves on disk.
    * @defaultValue `'250ms'`
@@ -84,7 +81,6 @@ const SNOWFLAKE_GENERATOR_OPTIONS: OptionFields<SnowflakeGeneratorOptions> = {
   machine: 'an integer, or { registry }',
   clockBack: true,
   maxWait: true,
-  waitAtMost: renamedTo('maxWait'),
   reserve: true,
   startsAt: true,
   epoch: true,
@@ -123,8 +119,8 @@ type GeneratorContext = Context<SnowflakeState>;
  * `clock-back`, `too-busy`, `no-lease` or `disk-failed`, all of which are definite failures.
  * @throws ConfigError if an option is invalid.
  */
-export function snowflakeGenerator(given: SnowflakeGeneratorOptions): Actor<SnowflakeState, IdProtocol> {
-  const options = checkOptions(given, SNOWFLAKE_GENERATOR_OPTIONS, 'snowflakeGenerator');
+export function snowflakeGenerator(options: SnowflakeGeneratorOptions): Actor<SnowflakeState, IdProtocol> {
+  checkOptions(options, SNOWFLAKE_GENERATOR_OPTIONS, 'snowflakeGenerator');
   const settings = settingsOf(options);
   const fresh = (): SnowflakeState => ({
     last: 0,

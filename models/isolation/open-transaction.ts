@@ -1,5 +1,5 @@
 /** The client side of a transaction: a sequence of statements followed by a commit. */
-import { CallError, checkOptions, copyOf, reject, renamedTo } from '../../sim/internal.ts';
+import { CallError, checkOptions, copyOf, reject } from '../../sim/internal.ts';
 import type { Context, Flow, Micros, NodeRef, Op, OptionFields } from '../../sim/index.ts';
 import type { RowLock, RowPredicate, RowStatement } from './statement.ts';
 import type { RowsResponse, TransactionalStoreProtocol } from './store-protocol.ts';
@@ -74,10 +74,8 @@ export class OpenTransaction {
 }
 
 export interface TransactOptions {
-  /** The timeout for each statement, in microseconds. Required. */
-  readonly timeout?: Micros;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Micros;
+  /** The timeout for each statement, in microseconds. */
+  readonly timeout: Micros;
   /**
    * The age returned by an earlier attempt, so that a retry keeps its priority.
    * @defaultValue The transaction is the youngest.
@@ -87,7 +85,6 @@ export interface TransactOptions {
 
 const TRANSACT_OPTIONS: OptionFields<TransactOptions> = {
   timeout: 'a duration in microseconds',
-  deadline: renamedTo('timeout'),
   age: true,
 };
 
@@ -96,11 +93,10 @@ export function* transact<T>(
   ctx: ClientContext,
   store: NodeRef<TransactionalStoreProtocol>,
   work: (transaction: OpenTransaction) => Flow<T>,
-  given: TransactOptions,
+  options: TransactOptions,
 ): Flow<TransactionEnd<T> & { readonly age?: number }> {
-  const options = checkOptions(given, TRANSACT_OPTIONS, 'transact');
-  const { age } = options;
-  const timeout = options.timeout as Micros;
+  checkOptions(options, TRANSACT_OPTIONS, 'transact');
+  const { timeout, age } = options;
   let begun: { readonly transaction: string; readonly age: number } | undefined;
   let isCommitting = false;
   try {
@@ -122,10 +118,8 @@ export function* transact<T>(
 }
 
 export interface CommittedOptions {
-  /** The timeout for each statement, in microseconds. Required. */
-  readonly timeout?: Micros;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Micros;
+  /** The timeout for each statement, in microseconds. */
+  readonly timeout: Micros;
   /**
    * The maximum number of attempts if the store aborts the transaction. At least 1.
    * @defaultValue `1`
@@ -135,7 +129,6 @@ export interface CommittedOptions {
 
 const COMMITTED_OPTIONS: OptionFields<CommittedOptions> = {
   timeout: 'a duration in microseconds',
-  deadline: renamedTo('timeout'),
   attempts: true,
 };
 
@@ -150,7 +143,6 @@ export function* committed<T>(
   work: (transaction: OpenTransaction) => Flow<T>,
   options: CommittedOptions,
 ): Flow<T> {
-  checkOptions(options, COMMITTED_OPTIONS, 'committed');
   return yield* retryAborted(store.id, (attempt) => transact(ctx, store, work, attempt), options);
 }
 
@@ -158,11 +150,10 @@ export function* committed<T>(
 export function* retryAborted<T>(
   store: string,
   once: (options: TransactOptions) => Flow<TransactionEnd<T> & { readonly age?: number }>,
-  given: CommittedOptions,
+  options: CommittedOptions,
 ): Flow<T> {
-  const options = checkOptions(given, COMMITTED_OPTIONS, 'committed');
-  const { attempts = 1 } = options;
-  const timeout = options.timeout as Micros;
+  checkOptions(options, COMMITTED_OPTIONS, 'committed');
+  const { timeout, attempts = 1 } = options;
   for (let attempt = 1, age: number | undefined; ; attempt++) {
     const end = yield* once(age === undefined ? { timeout } : { timeout, age });
     if (end.outcome === 'ok') return end.result;

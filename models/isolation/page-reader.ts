@@ -15,7 +15,6 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -54,15 +53,11 @@ export interface PageReaderOptions {
    * @defaultValue `'20ms'`
    */
   readonly think?: Distribution;
-  /** @deprecated Use `think`. */
-  readonly look?: Distribution;
   /**
    * The timeout for each statement. Must be positive.
    * @defaultValue `'500ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The time, on the node's own clock, after which it starts no new pass through the list.
    * @defaultValue No limit.
@@ -76,9 +71,7 @@ const OPTIONS: OptionFields<PageReaderOptions> = {
   by: true,
   size: true,
   think: true,
-  look: renamedTo('think'),
   timeout: true,
-  deadline: renamedTo('timeout'),
   until: true,
 };
 
@@ -95,8 +88,8 @@ type ReaderContext = Context<PageReaderState>;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function pageReader(given: PageReaderOptions): Actor<PageReaderState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'pageReader');
+export function pageReader(options: PageReaderOptions): Actor<PageReaderState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'pageReader');
   const reader = new Paginator(options);
   return defineModel<PageReaderState, Record<never, never>>({
     role: 'reader',

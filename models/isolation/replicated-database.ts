@@ -126,9 +126,9 @@ export const rowsAfter = (log: readonly LogEntry[]): ReadonlyMap<string, unknown
  * @throws ConfigError if an option is invalid.
  */
 export function replicatedDatabase(
-  given: ReplicatedDatabaseOptions,
+  options: ReplicatedDatabaseOptions,
 ): Actor<ReplicatedDatabaseState, ReplicatedDatabaseProtocol> {
-  const options = checkOptions(given, OPTIONS, 'replicatedDatabase');
+  checkOptions(options, OPTIONS, 'replicatedDatabase');
   const { nodes, replication = 'sync', lag = 0, onReplicaLoss = 'continue', changeFeed = false } = options;
   if (changeFeed && replication === 'async')
     throw new ConfigError('replicatedDatabase.changeFeed', changeFeed, "false, or replication: 'sync' or 'semi-sync'");

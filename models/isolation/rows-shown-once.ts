@@ -1,12 +1,5 @@
 /** Checks that pagination (page-reader.ts) shows each row that exists throughout exactly once. */
-import {
-  checkOptions,
-  renamedTo,
-  type Check,
-  type NodeRef,
-  type OptionFields,
-  type RunView,
-} from '../../sim/internal.ts';
+import { checkOptions, type Check, type NodeRef, type OptionFields, type RunView } from '../../sim/internal.ts';
 import { endCheck, held, violated, type CheckOutcome } from '../base/end-check.ts';
 
 export interface RowsShownOnceOptions {
@@ -22,15 +15,12 @@ export interface RowsShownOnceOptions {
    * @defaultValue The check assumes that no row is deleted, and expects every row of a reader's previous pass.
    */
   readonly stableRows?: readonly string[];
-  /** @deprecated Use `stableRows`. */
-  readonly staying?: readonly string[];
 }
 
 const OPTIONS: OptionFields<RowsShownOnceOptions> = {
   name: 'the name of the check',
   reader: true,
   stableRows: true,
-  staying: renamedTo('stableRows'),
 };
 
 /**
@@ -39,8 +29,8 @@ const OPTIONS: OptionFields<RowsShownOnceOptions> = {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function rowsShownOnce(given: RowsShownOnceOptions): Check {
-  const options = checkOptions(given, OPTIONS, 'rowsShownOnce');
+export function rowsShownOnce(options: RowsShownOnceOptions): Check {
+  checkOptions(options, OPTIONS, 'rowsShownOnce');
   return endCheck({
     name: options.name,
     kind: 'history',

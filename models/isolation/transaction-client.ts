@@ -15,7 +15,6 @@ import {
   ms,
   parseDuration,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -57,8 +56,6 @@ export interface TransactionClientOptions {
    * @defaultValue `'2s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The think time between transactions.
    * @defaultValue Exponential with a mean of 20 ms.
@@ -76,7 +73,6 @@ const CLIENT_OPTIONS: OptionFields<TransactionClientOptions> = {
   work: 'a function that generates transactions, such as listTransactions()',
   attempts: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   think: true,
   until: true,
 };
@@ -99,9 +95,9 @@ interface Settings extends Required<Pick<TransactionClientOptions, 'store' | 'wo
  * @throws ConfigError if an option is invalid.
  */
 export function transactionClient(
-  given: TransactionClientOptions,
+  options: TransactionClientOptions,
 ): Actor<TransactionClientState, Record<never, never>> {
-  const options = checkOptions(given, CLIENT_OPTIONS, 'transactionClient');
+  checkOptions(options, CLIENT_OPTIONS, 'transactionClient');
   const { store, work, attempts = 10 } = options;
   if (typeof store?.id !== 'string') throw new ConfigError('transactionClient.store', store, 'a node');
   wholeNumber(attempts, 'transactionClient.attempts');

@@ -6,7 +6,6 @@ import {
   copyOf,
   parsePeriod,
   reject,
-  renamedTo,
   wholeNumber,
   type Distribution,
   type Duration,
@@ -51,8 +50,6 @@ export interface TransactionOptions extends DeadlineOptions {
    * @defaultValue No CPU time.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The queries that have their own CPU time, by name. An `ask` selects one with its `endpoint` field.
    * @defaultValue All queries take `serviceTime`.
@@ -71,7 +68,6 @@ export const TRANSACTION_OPTIONS: OptionFields<TransactionOptions> = {
   level: true,
   idleTimeout: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   endpoints: true,
   maxConnections: true,
   dropExpired: true,

@@ -4,7 +4,6 @@ import {
   ConfigError,
   oneOf,
   checkFraction,
-  renamedTo,
   wholeNumber,
   type Flow,
   type OptionFields,
@@ -94,8 +93,6 @@ export interface TransfersOptions {
    * @defaultValue `10`
    */
   readonly maxAmount?: number;
-  /** @deprecated Use `maxAmount`. */
-  readonly most?: number;
   /**
    * The fraction of transactions that sum all accounts, from 0 to 1. Their length grows with the number of accounts.
    * @defaultValue `0.5`
@@ -106,7 +103,6 @@ export interface TransfersOptions {
 const TRANSFERS: OptionFields<TransfersOptions> = {
   accounts: 'a list of at least two accounts',
   maxAmount: true,
-  most: renamedTo('maxAmount'),
   reports: true,
 };
 
@@ -114,8 +110,8 @@ const TRANSFERS: OptionFields<TransfersOptions> = {
  * Creates a bank workload, in which `transfer` transactions move money between two accounts and `total` transactions
  * sum all accounts. The true sum never changes, so any other total reveals an inconsistent read.
  */
-export function transfers(given: TransfersOptions): NextTransaction {
-  const options = checkOptions(given, TRANSFERS, 'transfers');
+export function transfers(options: TransfersOptions): NextTransaction {
+  checkOptions(options, TRANSFERS, 'transfers');
   const { accounts, maxAmount = 10, reports = 0.5 } = options;
   if (accounts.length < 2) throw new ConfigError('transfers.accounts', accounts, 'a list of at least two accounts');
   wholeNumber(maxAmount, 'transfers.maxAmount');

@@ -76,9 +76,9 @@ const LOG = numberedFile<CommitRecord>('commits');
  * @throws ConfigError if an option is invalid.
  */
 export function transactionalStore(
-  given: TransactionalStoreOptions = {},
+  options: TransactionalStoreOptions = {},
 ): Actor<TransactionalStoreState, TransactionalStoreProtocol> {
-  const options = checkOptions(given, STORE_OPTIONS, 'transactionalStore');
+  checkOptions(options, STORE_OPTIONS, 'transactionalStore');
   const manager = new TransactionExecutor(options, localLog(options), 'transactionalStore');
   const rows = Object.entries(options.rows ?? {});
   const booted = (life: string, committed: readonly CommitRecord[]): TransactionalStoreState => {

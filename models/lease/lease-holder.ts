@@ -15,7 +15,6 @@ import {
   exponential,
   ms,
   parseDuration,
-  renamedTo,
   type Actor,
   type Context,
   type Distribution,
@@ -79,8 +78,6 @@ export interface LeaseHolderOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The time, on the worker's own clock, after which it requests no more leases.
    * @defaultValue No limit.
@@ -97,7 +94,6 @@ const LEASE_HOLDER_OPTIONS: OptionFields<LeaseHolderOptions> = {
   work: true,
   rest: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   until: true,
 };
 
@@ -118,8 +114,8 @@ type HolderContext = Context<LeaseHolderState>;
  * It records each change as a `save` operation.
  * @throws ConfigError if an option is invalid.
  */
-export function leaseHolder(given: LeaseHolderOptions): Actor<LeaseHolderState, Record<never, never>> {
-  const options = checkOptions(given, LEASE_HOLDER_OPTIONS, 'leaseHolder');
+export function leaseHolder(options: LeaseHolderOptions): Actor<LeaseHolderState, Record<never, never>> {
+  checkOptions(options, LEASE_HOLDER_OPTIONS, 'leaseHolder');
   const { changes = Infinity } = options;
   if (!(changes >= 1)) throw new ConfigError('leaseHolder.changes', changes, 'at least 1');
   const settings: Settings = {

@@ -5,7 +5,6 @@ import {
   checkOptions,
   ms,
   parseDuration,
-  renamedTo,
   type Context,
   type Duration,
   type Flow,
@@ -28,15 +27,12 @@ export interface LockUse {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const LOCK_USE: OptionFields<LockUse> = {
   service: 'a list of nodes',
   resource: 'a name',
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 /** The maximum fraction of its lease that a holder uses. */

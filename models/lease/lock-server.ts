@@ -88,8 +88,8 @@ function lockIn(value: unknown): Lock {
  * actor for all nodes.
  * @throws ConfigError if an option is invalid.
  */
-export function lockServer(given: LockServerOptions): Actor<LockServerState, LockServerProtocol> {
-  const options = checkOptions(given, LOCK_SERVER_OPTIONS, 'lockServer');
+export function lockServer(options: LockServerOptions): Actor<LockServerState, LockServerProtocol> {
+  checkOptions(options, LOCK_SERVER_OPTIONS, 'lockServer');
   const { term: length, clock: _clock, ...group } = options;
   const term = parsePeriod(length ?? '1s', 'lockServer.term');
   const clock = clockOf(options, 'monotonic', 'lockServer');

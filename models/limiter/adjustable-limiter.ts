@@ -50,9 +50,9 @@ const FILE = 'limit';
  * @throws ConfigError if an option is invalid.
  */
 export function adjustableLimiter<P>(
-  given: AdjustableLimiterOptions<P>,
+  options: AdjustableLimiterOptions<P>,
 ): Actor<AdjustableLimiterState, P & AdjustableLimiterProtocol> {
-  const options = checkOptions(given, OPTIONS, 'limiter');
+  checkOptions(options, OPTIONS, 'limiter');
   const policies = new Map<string, LimiterPolicy<TokenBucketState>>();
   const policyOf = ({ rate, per }: Limit): LimiterPolicy<TokenBucketState> => {
     const key = `${rate}/${per}`;

@@ -17,7 +17,6 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  renamedTo,
   checkMethods,
   type OptionFields,
   type Actor,
@@ -48,8 +47,6 @@ export interface CentralLimiterOptions<P> extends GateOptions<P> {
    * @defaultValue `'50ms'`
    */
   readonly storeTimeout?: Duration;
-  /** @deprecated Use `storeTimeout`. */
-  readonly storeDeadline?: Duration;
 }
 
 const CENTRAL_LIMITER_OPTIONS: OptionFields<CentralLimiterOptions<never>> = {
@@ -58,7 +55,6 @@ const CENTRAL_LIMITER_OPTIONS: OptionFields<CentralLimiterOptions<never>> = {
   counting: 'a counting method, such as scripted()',
   onStoreFailure: true,
   storeTimeout: true,
-  storeDeadline: renamedTo('storeTimeout'),
 };
 
 interface GatewayState extends FailoverState {
@@ -71,8 +67,8 @@ interface GatewayState extends FailoverState {
  * `limited`, `enqueued`, `failed-open`, `failed-closed`, `counted-locally`.
  * @throws ConfigError if an option is invalid.
  */
-export function centralLimiter<P>(given: CentralLimiterOptions<P>): Actor<GateState, P> {
-  const options = checkOptions(given, CENTRAL_LIMITER_OPTIONS, 'centralLimiter');
+export function centralLimiter<P>(options: CentralLimiterOptions<P>): Actor<GateState, P> {
+  checkOptions(options, CENTRAL_LIMITER_OPTIONS, 'centralLimiter');
   const { store, counting, onStoreFailure = 'closed' } = options;
   if (typeof onStoreFailure === 'object')
     checkMethods(onStoreFailure, ['init', 'admit'], 'centralLimiter.onStoreFailure', 'open, closed or a policy');

@@ -15,7 +15,6 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  renamedTo,
   wholeNumber,
   type OptionFields,
   type Context,
@@ -56,8 +55,6 @@ export interface GateOptions<P> {
    * @defaultValue `'30s'`, so that the caller's timeout normally applies first.
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * Makes the limit soft: requests over the limit are counted but still forwarded. `true` always allows them, and
    * cannot be combined with `enqueue`. A duration allows them for that grace period, which resets after the same time
@@ -89,7 +86,6 @@ export const GATE_OPTIONS: OptionFields<GateOptions<never>> = {
   costOf: true,
   exempt: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   soft: true,
   enqueue: true,
   headers: true,
@@ -97,24 +93,18 @@ export const GATE_OPTIONS: OptionFields<GateOptions<never>> = {
 };
 
 export interface EnqueueOptions {
-  /** The maximum number of queued requests per key, as an integer of at least 1. Required. */
-  readonly capacity?: number;
-  /** @deprecated Use `capacity`. */
-  readonly places?: number;
+  /** The maximum number of queued requests per key, as an integer of at least 1. */
+  readonly capacity: number;
   /**
    * The maximum time that a request waits in the queue.
    * @defaultValue `'1s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly longest?: Duration;
 }
 
 const ENQUEUE_OPTIONS: OptionFields<EnqueueOptions> = {
   capacity: 'an integer of at least 1',
-  places: renamedTo('capacity'),
   maxWait: true,
-  longest: renamedTo('maxWait'),
 };
 
 /**

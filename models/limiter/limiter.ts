@@ -137,8 +137,8 @@ interface ActiveRules<S> {
  * Other names: throttle, rateLimiter.
  * @throws ConfigError if an option is invalid.
  */
-export function limiter<P, S>(given: LimiterOptions<P, S>): Actor<LimiterState<S>, P> {
-  const options = checkOptions(given, LIMITER_OPTIONS, 'limiter');
+export function limiter<P, S>(options: LimiterOptions<P, S>): Actor<LimiterState<S>, P> {
+  checkOptions(options, LIMITER_OPTIONS, 'limiter');
   const policy = checkMethods(
     options.policy,
     ['init', 'admit'],
@@ -165,8 +165,8 @@ export function limiter<P, S>(given: LimiterOptions<P, S>): Actor<LimiterState<S
  * updates.
  * @throws ConfigError if an option is invalid.
  */
-export function ruleLimiter<P>(given: RuleLimiterOptions<P>): Actor<LimiterState<unknown>, P> {
-  const options = checkOptions(given, RULE_LIMITER_OPTIONS, 'limiter');
+export function ruleLimiter<P>(options: RuleLimiterOptions<P>): Actor<LimiterState<unknown>, P> {
+  checkOptions(options, RULE_LIMITER_OPTIONS, 'limiter');
   const { rules, descriptorsOf, policyOf = countInWindows, updates } = options;
   checkMethods(rules, ['match'], 'limiter.rules', 'the result of parseLimitRules(…)');
   const compile = (some: LimitRules): ActiveRules<unknown> => compileRules(some, descriptorsOf, policyOf);

@@ -15,7 +15,6 @@ import {
   checkOptions,
   defineModel,
   parsePeriod,
-  renamedTo,
   type OptionFields,
   type Actor,
   type Context,
@@ -43,8 +42,6 @@ export interface SyncedLimiterOptions<P> extends GateOptions<P>, SharedWindowOpt
    * @defaultValue The value of `every`.
    */
   readonly storeTimeout?: Duration;
-  /** @deprecated Use `storeTimeout`. */
-  readonly storeDeadline?: Duration;
 }
 
 const SYNCED_LIMITER_OPTIONS: OptionFields<SyncedLimiterOptions<never>> = {
@@ -53,7 +50,6 @@ const SYNCED_LIMITER_OPTIONS: OptionFields<SyncedLimiterOptions<never>> = {
   store: 'a limit store node',
   every: true,
   storeTimeout: true,
-  storeDeadline: renamedTo('storeTimeout'),
 };
 
 interface Share {
@@ -78,8 +74,8 @@ export interface SyncedLimiterState extends GateState {
  * the background. Counters: `admitted`, `limited`, `enqueued`, `exchanges`, `exchanges-failed`.
  * @throws ConfigError if an option is invalid.
  */
-export function syncedLimiter<P>(given: SyncedLimiterOptions<P>): Actor<SyncedLimiterState, P> {
-  const options = checkOptions(given, SYNCED_LIMITER_OPTIONS, 'syncedLimiter');
+export function syncedLimiter<P>(options: SyncedLimiterOptions<P>): Actor<SyncedLimiterState, P> {
+  checkOptions(options, SYNCED_LIMITER_OPTIONS, 'syncedLimiter');
   const shares = new Shares(options);
   const gate = new Gate<SyncedLimiterState>(options, (arrival, ctx) => shares.decide(arrival, ctx));
   const actor: Actor<SyncedLimiterState, Record<never, never>> = {

@@ -22,7 +22,6 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -92,8 +91,6 @@ export interface LogProducerOptions {
    * @defaultValue `'1500ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * Kafka's `delivery.timeout.ms`. After this time the producer stops retrying a message, or drops it if it is still
    * queued.
@@ -116,7 +113,6 @@ const LOG_PRODUCER_OPTIONS: OptionFields<LogProducerOptions> = {
   every: true,
   keys: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   deliveryTimeout: true,
   until: true,
 };
@@ -145,8 +141,8 @@ interface Settings {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function logProducer(given: LogProducerOptions): Actor<LogProducerState, Record<never, never>> {
-  const options = checkOptions(given, LOG_PRODUCER_OPTIONS, 'logProducer');
+export function logProducer(options: LogProducerOptions): Actor<LogProducerState, Record<never, never>> {
+  checkOptions(options, LOG_PRODUCER_OPTIONS, 'logProducer');
   const settings = settingsOf(options);
   const { partitions, maxInFlight } = settings;
   const stateOf = (session: string): LogProducerState => ({

@@ -12,7 +12,6 @@ import {
   ConfigError,
   defineModel,
   parsePeriod,
-  renamedTo,
   s,
   type Actor,
   type Context,
@@ -40,15 +39,12 @@ export interface LogCollectorOptions {
    * @defaultValue `100_000`
    */
   readonly maxLines?: number;
-  /** @deprecated Use `maxLines`. */
-  readonly keeps?: number;
 }
 
 const OPTIONS: OptionFields<LogCollectorOptions> = {
   from: 'a list of nodes',
   every: true,
   maxLines: true,
-  keeps: renamedTo('maxLines'),
 };
 
 export interface CollectedLine extends LogLine {
@@ -93,8 +89,8 @@ export const auditTrail = (state: Pick<LogCollectorState, 'lines'>): readonly Co
  * `lines`, `failed fetches`.
  * @throws ConfigError if an option is invalid.
  */
-export function logCollector(given: LogCollectorOptions): Actor<LogCollectorState, LogProtocol> {
-  const options = checkOptions(given, OPTIONS, 'logCollector');
+export function logCollector(options: LogCollectorOptions): Actor<LogCollectorState, LogProtocol> {
+  checkOptions(options, OPTIONS, 'logCollector');
   const { from } = options;
   if (from.length === 0) throw new ConfigError('logCollector.from', from, 'at least one node');
   const every = parsePeriod(options.every ?? s(1), 'logCollector.every');

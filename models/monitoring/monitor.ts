@@ -10,7 +10,6 @@ import {
   defineModel,
   durationText,
   parsePeriod,
-  renamedTo,
   s,
   checkFraction,
   type Actor,
@@ -59,22 +58,16 @@ export interface MonitorOptions {
    * @defaultValue `'500ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The nodes to notify when an alert fires or resolves.
    * @defaultValue None.
    */
   readonly notify?: readonly NodeRef<AlertProtocol>[];
-  /** @deprecated Use `notify`. */
-  readonly tells?: readonly NodeRef<AlertProtocol>[];
   /**
    * The clients' error rate in one second above which the monitor's quality metrics count an incident.
    * @defaultValue `0.05`
    */
   readonly incidentThreshold?: number;
-  /** @deprecated Use `incidentThreshold`. */
-  readonly tolerates?: number;
 }
 
 const OPTIONS: OptionFields<MonitorOptions> = {
@@ -82,11 +75,8 @@ const OPTIONS: OptionFields<MonitorOptions> = {
   alerts: 'a list of alerts, such as burnRateAlert(…)',
   every: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   notify: true,
-  tells: renamedTo('notify'),
   incidentThreshold: true,
-  tolerates: renamedTo('incidentThreshold'),
 };
 
 export interface MonitorState {
@@ -110,8 +100,8 @@ export const ALL_WELL = 'all well';
  * (successful), `failures`, `alerts`. It also reports the time to detect and clear, missed incidents and false alarms.
  * @throws ConfigError if an option is invalid.
  */
-export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'monitor');
+export function monitor(options: MonitorOptions): Actor<MonitorState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'monitor');
   const { targets, alerts, notify = [] } = options;
   if (targets.length === 0) throw new ConfigError('monitor.targets', targets, 'at least one node');
   const every = parsePeriod(options.every ?? s(1), 'monitor.every');

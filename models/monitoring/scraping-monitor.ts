@@ -16,7 +16,6 @@ import {
   copyOf,
   defineModel,
   parsePeriod,
-  renamedTo,
   s,
   checkFraction,
   wholeNumber,
@@ -82,22 +81,16 @@ export interface ScrapingMonitorOptions {
    * @defaultValue None.
    */
   readonly notify?: readonly NodeRef<AlertProtocol>[];
-  /** @deprecated Use `notify`. */
-  readonly tells?: readonly NodeRef<AlertProtocol>[];
   /**
    * The interval at which notifications of a firing alert are repeated, since messages can be lost.
    * @defaultValue `'1m'`
    */
   readonly resendInterval?: Duration;
-  /** @deprecated Use `resendInterval`. */
-  readonly tellsAgain?: Duration;
   /**
    * Series that have any of these labels are dropped at scrape time, which limits cardinality.
    * @defaultValue None.
    */
   readonly dropLabels?: readonly string[];
-  /** @deprecated Use `dropLabels`. */
-  readonly drops?: readonly string[];
   /**
    * The maximum number of samples per scrape. A larger scrape fails, and none of its samples is kept.
    * @defaultValue No limit.
@@ -108,15 +101,11 @@ export interface ScrapingMonitorOptions {
    * @defaultValue No limit.
    */
   readonly maxSeries?: number;
-  /** @deprecated Use `maxSeries`. */
-  readonly memory?: number;
   /**
    * The clients' error rate in one second above which the monitor's quality metrics count an incident.
    * @defaultValue `0.05`
    */
   readonly incidentThreshold?: number;
-  /** @deprecated Use `incidentThreshold`. */
-  readonly tolerates?: number;
 }
 
 const OPTIONS: OptionFields<ScrapingMonitorOptions> = {
@@ -127,16 +116,11 @@ const OPTIONS: OptionFields<ScrapingMonitorOptions> = {
   evaluatesEvery: true,
   lookback: true,
   notify: true,
-  tells: renamedTo('notify'),
   resendInterval: true,
-  tellsAgain: renamedTo('resendInterval'),
   dropLabels: true,
-  drops: renamedTo('dropLabels'),
   sampleLimit: true,
   maxSeries: true,
-  memory: renamedTo('maxSeries'),
   incidentThreshold: true,
-  tolerates: renamedTo('incidentThreshold'),
 };
 
 export interface ScrapingMonitorState {
@@ -158,8 +142,8 @@ type MonitorContext = Context<ScrapingMonitorState>;
  * and clear, missed incidents and false alarms.
  * @throws ConfigError if an option or a rule is invalid.
  */
-export function scrapingMonitor(given: ScrapingMonitorOptions): Actor<ScrapingMonitorState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'scrapingMonitor');
+export function scrapingMonitor(options: ScrapingMonitorOptions): Actor<ScrapingMonitorState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'scrapingMonitor');
   const work = new ScrapingMonitor(options);
   const tolerated = checkFraction(options.incidentThreshold ?? TOLERATED, 'scrapingMonitor.incidentThreshold');
   return defineModel<ScrapingMonitorState, Record<never, never>>({

@@ -12,7 +12,6 @@ import {
   type Duration,
   type Flow,
   type NodeRef,
-  renamedTo,
   type OptionFields,
   type Waitable,
 } from '../../sim/internal.ts';
@@ -30,8 +29,6 @@ export interface MultiPrimaryStoreOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly attempt?: Duration;
   /**
    * Whether an update is a read-modify-write: the client reads the value, changes it locally, and writes it back whole
    * with the context that it read. Stores with opaque values require this. Otherwise the client sends the change and
@@ -44,7 +41,6 @@ export interface MultiPrimaryStoreOptions {
 const MULTI_PRIMARY_STORE_OPTIONS: OptionFields<MultiPrimaryStoreOptions> = {
   nodes: 'a list of nodes',
   timeout: true,
-  attempt: renamedTo('timeout'),
   readFirst: true,
 };
 
@@ -52,8 +48,8 @@ const MULTI_PRIMARY_STORE_OPTIONS: OptionFields<MultiPrimaryStoreOptions> = {
  * Creates a `KvStore` adapter through which `kvClient` uses multi-primary nodes. Compare-and-set is rejected.
  * @throws ConfigError if an option is invalid.
  */
-export function multiPrimaryStore(given: MultiPrimaryStoreOptions): KvStore {
-  const options = checkOptions(given, MULTI_PRIMARY_STORE_OPTIONS, 'multiPrimaryStore');
+export function multiPrimaryStore(options: MultiPrimaryStoreOptions): KvStore {
+  checkOptions(options, MULTI_PRIMARY_STORE_OPTIONS, 'multiPrimaryStore');
   const { nodes, timeout = ms(200), readFirst = false } = options;
   if (nodes.length === 0) throw new ConfigError('multiPrimaryStore.nodes', nodes, 'at least one node');
   const deadline = parsePeriod(timeout, 'multiPrimaryStore.timeout');

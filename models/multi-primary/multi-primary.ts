@@ -58,8 +58,8 @@ import {
  * asynchronously. Use the same actor for all nodes.
  * @throws ConfigError if an option is invalid.
  */
-export function multiPrimary(given: MultiPrimaryOptions): Actor<MultiPrimaryState, MultiPrimaryProtocol> {
-  const options = checkOptions(given, MULTI_PRIMARY_OPTIONS, 'multiPrimary');
+export function multiPrimary(options: MultiPrimaryOptions): Actor<MultiPrimaryState, MultiPrimaryProtocol> {
+  checkOptions(options, MULTI_PRIMARY_OPTIONS, 'multiPrimary');
   const settings = multiPrimarySettings(options);
   return defineModel<MultiPrimaryState, MultiPrimaryProtocol>({
     role: options.role ?? 'primary',

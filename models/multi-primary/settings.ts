@@ -9,7 +9,6 @@ import {
   type Duration,
   type Micros,
   type NodeRef,
-  renamedTo,
   type OptionFields,
   type Sampler,
 } from '../../sim/internal.ts';
@@ -88,8 +87,6 @@ export interface MultiPrimaryOptions {
    * @defaultValue No CPU time.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The role name by which faults and checks select the node. Give each node its own role if no node can replace
    * another: a search may permanently break a minority of the nodes in a role, which loses their unreplicated edits.
@@ -106,7 +103,6 @@ export const MULTI_PRIMARY_OPTIONS: OptionFields<MultiPrimaryOptions> = {
   fsync: true,
   writes: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   role: true,
 };
 

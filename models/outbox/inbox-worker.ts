@@ -17,7 +17,6 @@ import {
   exponential,
   ms,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -73,15 +72,11 @@ export interface InboxWorkerOptions extends JobOptions {
    * @defaultValue Exponential with a mean of 2 ms.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The number of events that are processed concurrently. At least 1.
    * @defaultValue `1`
    */
   readonly concurrency?: number;
-  /** @deprecated Use `concurrency`. */
-  readonly atOnce?: number;
   /**
    * The long-poll time of a receive request. Must be positive. After a failure, the worker pauses for a 25th of this
    * time.
@@ -93,8 +88,6 @@ export interface InboxWorkerOptions extends JobOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<InboxWorkerOptions> = {
@@ -107,12 +100,9 @@ const OPTIONS: OptionFields<InboxWorkerOptions> = {
   group: true,
   record: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   concurrency: true,
-  atOnce: renamedTo('concurrency'),
   wait: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 export interface InboxWorkerState extends DatabaseClientState {
@@ -140,8 +130,8 @@ function idOf({ id, body }: Delivered): string {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function inboxWorker(given: InboxWorkerOptions): Actor<InboxWorkerState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'inboxWorker');
+export function inboxWorker(options: InboxWorkerOptions): Actor<InboxWorkerState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'inboxWorker');
   const worker = new Inbox(options);
   const concurrency = wholeNumber(options.concurrency ?? 1, 'inboxWorker.concurrency');
   const named = (session: string): InboxWorkerState => ({ session, done: 0, skipped: 0 });

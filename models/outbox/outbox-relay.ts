@@ -15,7 +15,6 @@ import {
   ms,
   oneOf,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -58,8 +57,6 @@ export interface OutboxRelayOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<OutboxRelayOptions> = {
@@ -69,7 +66,6 @@ const OPTIONS: OptionFields<OutboxRelayOptions> = {
   interval: true,
   batch: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 export interface OutboxRelayState extends DatabaseClientState {
@@ -91,8 +87,8 @@ const POSITION = 'position';
  *
  * @throws ConfigError if an option is invalid.
  */
-export function outboxRelay(given: OutboxRelayOptions): Actor<OutboxRelayState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'outboxRelay');
+export function outboxRelay(options: OutboxRelayOptions): Actor<OutboxRelayState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'outboxRelay');
   const relay = new Relay(options);
   return defineModel<OutboxRelayState, Record<never, never>>({
     role: 'relay',

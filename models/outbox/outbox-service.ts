@@ -18,7 +18,6 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -48,8 +47,6 @@ export interface OutboxServiceOptions {
    * @defaultValue `'outbox'`
    */
   readonly publish?: PublishMode;
-  /** @deprecated Use `publish`. */
-  readonly announce?: PublishMode;
   /**
    * The queue for dual writes. It is required with `after-commit` and `before-commit`, and not allowed with `outbox`,
    * where a relay publishes.
@@ -65,8 +62,6 @@ export interface OutboxServiceOptions {
    * @defaultValue `'1ms'`
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The maximum number of requests in progress. Further ones are rejected with `overloaded`. At least 1.
    * @defaultValue No limit.
@@ -77,8 +72,6 @@ export interface OutboxServiceOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The role of the node.
    * @defaultValue `'server'`
@@ -89,14 +82,11 @@ export interface OutboxServiceOptions {
 const OPTIONS: OptionFields<OutboxServiceOptions> = {
   store: 'a transactionalStore node',
   publish: true,
-  announce: renamedTo('publish'),
   queue: true,
   entity: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   maxInFlight: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -118,8 +108,8 @@ type ServerContext = Context<OutboxServiceState>;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function outboxService(given: OutboxServiceOptions): Actor<OutboxServiceState, ComponentProtocol> {
-  const options = checkOptions(given, OPTIONS, 'outboxService');
+export function outboxService(options: OutboxServiceOptions): Actor<OutboxServiceState, ComponentProtocol> {
+  checkOptions(options, OPTIONS, 'outboxService');
   const publish = options.publish ?? 'outbox';
   oneOf(publish, ['outbox', 'after-commit', 'before-commit'], 'outboxService.publish');
   if ((publish === 'outbox') === (options.queue !== undefined))

@@ -5,7 +5,6 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
-  renamedTo,
   type Context,
   type Duration,
   type Micros,
@@ -63,8 +62,6 @@ export interface SingleDecreeOptions extends QuorumOptions {
    * @defaultValue `'2s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
   /**
    * The maximum random backoff before a rejected proposer tries a higher ballot. It doubles with each attempt. With 0
    * there is no backoff, and duelling proposers can livelock ("Paxos made simple", §2.4).
@@ -83,7 +80,6 @@ export const SINGLE_DECREE_OPTIONS: OptionFields<SingleDecreeOptions> = {
   nodes: 'a list of nodes',
   attempt: true,
   maxWait: true,
-  patience: renamedTo('maxWait'),
   backoff: true,
   sync: true,
 };

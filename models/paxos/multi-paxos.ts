@@ -40,8 +40,8 @@ import { MULTI_PAXOS_OPTIONS, multiPaxosSettings, type MultiPaxosOptions } from 
  * key-value store. Use the same actor for all nodes.
  * @throws ConfigError if an option is invalid.
  */
-export function multiPaxos(given: MultiPaxosOptions): Actor<MultiPaxosState, MultiPaxosProtocol> {
-  const options = checkOptions(given, MULTI_PAXOS_OPTIONS, 'multiPaxos');
+export function multiPaxos(options: MultiPaxosOptions): Actor<MultiPaxosState, MultiPaxosProtocol> {
+  checkOptions(options, MULTI_PAXOS_OPTIONS, 'multiPaxos');
   const settings = multiPaxosSettings(options);
   const byLeader = leaderForwarder(settings.nodes, settings.maxWait, otherLeader);
   return defineModel<MultiPaxosState, MultiPaxosProtocol>({

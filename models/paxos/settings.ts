@@ -4,7 +4,6 @@ import {
   oneOf,
   parseDuration,
   wholeNumber,
-  renamedTo,
   type Duration,
   type Micros,
   type NodeRef,
@@ -61,15 +60,11 @@ export interface MultiPaxosOptions extends QuorumOptions, ElectionTimingOptions 
    * @defaultValue `1000`
    */
   readonly maxSessions?: number;
-  /** @deprecated Use `maxSessions`. */
-  readonly mostSessions?: number;
   /**
    * The maximum time that a leader waits for a command to be chosen or a read to be confirmed.
    * @defaultValue `'1s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
 }
 
 export const MULTI_PAXOS_OPTIONS: OptionFields<MultiPaxosOptions> = {
@@ -83,9 +78,7 @@ export const MULTI_PAXOS_OPTIONS: OptionFields<MultiPaxosOptions> = {
   snapshotEvery: true,
   keepSlots: true,
   maxSessions: true,
-  mostSessions: renamedTo('maxSessions'),
   maxWait: true,
-  patience: renamedTo('maxWait'),
 };
 
 /** The validated options, with defaults applied. */

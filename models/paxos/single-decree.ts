@@ -32,8 +32,8 @@ import {
  * for all nodes.
  * @throws ConfigError if an option is invalid.
  */
-export function singleDecreePaxos(given: SingleDecreeOptions): Actor<SingleDecreeState, SingleDecreeProtocol> {
-  const options = checkOptions(given, SINGLE_DECREE_OPTIONS, 'singleDecreePaxos');
+export function singleDecreePaxos(options: SingleDecreeOptions): Actor<SingleDecreeState, SingleDecreeProtocol> {
+  checkOptions(options, SINGLE_DECREE_OPTIONS, 'singleDecreePaxos');
   const settings = singleDecreeSettings(options);
   return defineModel<SingleDecreeState, SingleDecreeProtocol>({
     role: 'replica',

@@ -110,7 +110,7 @@ export interface Chat {
 const REMEMBERS = 100_000;
 /** Short heartbeat and reconnection timeouts, so that runs can be short. */
 const PINGS = { pingInterval: ms(500), pingTimeout: ms(500) };
-const CONNECTS = { connectTimeout: s(1), silence: s(2), reconnect: { first: ms(200), most: s(1) } };
+const CONNECTS = { connectTimeout: s(1), idleTimeout: s(2), reconnect: { first: ms(200), max: s(1) } };
 
 /**
  * Creates a chat service from event streams, inboxes, gateways, devices and push notifications. Every member receives
@@ -177,7 +177,7 @@ function devicesOf(
   if (count === 0) return [];
   const devices = world.refs<DeviceProtocol>(user, count);
   for (const ref of devices) {
-    const own = { begins: 'first', keeps: true, role: ref.id } as const;
+    const own = { begins: 'first', durable: true, role: ref.id } as const;
     world.node(ref, { actor: device({ ...options, ...CONNECTS, ...own }) });
     const pairs = options.gateways.flatMap((gateway) => [
       { from: ref, to: gateway, transport: 'stream' } as const,

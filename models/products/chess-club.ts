@@ -7,7 +7,7 @@
  *
  * The players only send moves. The server is the authority on whose turn it is and how much time remains.
  */
-import { checkOptions, renamedTo, wholeNumber } from '../../sim/internal.ts';
+import { checkOptions, wholeNumber } from '../../sim/internal.ts';
 import type { NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
 import { chessPlayer, type ChessPlayerOptions } from './chess-player.ts';
 import { chessServer, type ChessServerOptions } from './chess-server.ts';
@@ -26,7 +26,6 @@ const OPTIONS: OptionFields<ChessClubOptions> = {
   moves: true,
   clock: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   thinks: true,
 };
 
@@ -41,8 +40,8 @@ export interface ChessClub {
  * move, and retried moves are idempotent. See the `chess-clock*` scenarios.
  * @throws ConfigError if an option is invalid.
  */
-export function chessClub(world: Pick<WorldBuilder, 'node'>, given: ChessClubOptions = {}): ChessClub {
-  const options = checkOptions(given, OPTIONS, 'chessClub');
+export function chessClub(world: Pick<WorldBuilder, 'node'>, options: ChessClubOptions = {}): ChessClub {
+  checkOptions(options, OPTIONS, 'chessClub');
   const { games = 1, thinks, ...own } = options;
   wholeNumber(games, 'chessClub.games');
   const server = world.node('server', { actor: chessServer(own) });

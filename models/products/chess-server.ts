@@ -19,7 +19,6 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -54,8 +53,6 @@ export interface ChessServerOptions {
    * @defaultValue 1 ms.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
 }
 
 const OPTIONS: OptionFields<ChessServerOptions> = {
@@ -63,7 +60,6 @@ const OPTIONS: OptionFields<ChessServerOptions> = {
   moves: true,
   clock: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
 };
 
 /** Identifies a move by its number, starting at 0. White plays the even numbers. */
@@ -111,8 +107,8 @@ const changed = (game: string): string => `game ${game}`;
  * on time.
  * @throws ConfigError if an option is invalid.
  */
-export function chessServer(given: ChessServerOptions = {}): Actor<ChessState, ChessProtocol> {
-  const options = checkOptions(given, OPTIONS, 'chessServer');
+export function chessServer(options: ChessServerOptions = {}): Actor<ChessState, ChessProtocol> {
+  checkOptions(options, OPTIONS, 'chessServer');
   const table = new ChessTable(options);
   return defineModel<ChessState, ChessProtocol>({
     role: 'chess-server',

@@ -54,8 +54,8 @@ function* restart(startUp: Micros, ctx: Context<Deployed>): Flow {
  * Wraps a worker so that it accepts the messages `deploy` and `report` of a `rollout`.
  * @throws ConfigError if an option is invalid.
  */
-export function deployableWorker<S extends object, P>(given: DeployableWorkerOptions<S, P>): Actor<S, P & Protocol> {
-  const options = checkOptions(given, OPTIONS as OptionFields<DeployableWorkerOptions<S, P>>, 'deployableWorker');
+export function deployableWorker<S extends object, P>(options: DeployableWorkerOptions<S, P>): Actor<S, P & Protocol> {
+  checkOptions(options, OPTIONS as OptionFields<DeployableWorkerOptions<S, P>>, 'deployableWorker');
   const startUp = parseDuration(options.startUp ?? '1s', 'deployableWorker.startUp');
   const inner = options.worker as unknown as Actor<Deployed, Protocol>;
   const actor = defineModel<Deployed, Protocol>({

@@ -19,7 +19,6 @@ import {
   parseDuration,
   parsePeriod,
   checkFraction,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -95,10 +94,6 @@ export interface ConsumerOptions {
    * @defaultValue `1`
    */
   readonly concurrency?: number;
-  /** @deprecated Use `concurrency`. */
-  readonly parallel?: number;
-  /** @deprecated Use `concurrency`. */
-  readonly atOnce?: number;
 }
 
 const CONSUMER_OPTIONS: OptionFields<ConsumerOptions> = {
@@ -110,8 +105,6 @@ const CONSUMER_OPTIONS: OptionFields<ConsumerOptions> = {
   poison: true,
   wait: true,
   concurrency: true,
-  parallel: renamedTo('concurrency'),
-  atOnce: renamedTo('concurrency'),
 };
 
 const DONE = 'done';
@@ -134,8 +127,8 @@ interface Settings {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function queueConsumer(given: ConsumerOptions): Actor<ConsumerState, Record<never, never>> {
-  const options = checkOptions(given, CONSUMER_OPTIONS, 'queueConsumer');
+export function queueConsumer(options: ConsumerOptions): Actor<ConsumerState, Record<never, never>> {
+  checkOptions(options, CONSUMER_OPTIONS, 'queueConsumer');
   const settings = settingsOf(options);
   return defineModel<ConsumerState, Record<never, never>>({
     role: 'consumer',

@@ -6,7 +6,6 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
-  renamedTo,
   wholeNumber,
   type Distribution,
   type Duration,
@@ -96,8 +95,6 @@ export interface WorkQueueOptions {
    * @defaultValue No CPU time.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
 }
 
 const WORK_QUEUE_OPTIONS: OptionFields<WorkQueueOptions> = {
@@ -115,7 +112,6 @@ const WORK_QUEUE_OPTIONS: OptionFields<WorkQueueOptions> = {
   dedupeWindow: true,
   deduplication: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
 };
 
 /** The options after validation, with defaults applied. */
@@ -138,8 +134,8 @@ export interface Settings {
 }
 
 /** @throws ConfigError if an option is invalid. */
-export function settingsOf(given: WorkQueueOptions): Settings {
-  const options = checkOptions(given, WORK_QUEUE_OPTIONS, 'workQueue');
+export function settingsOf(options: WorkQueueOptions): Settings {
+  checkOptions(options, WORK_QUEUE_OPTIONS, 'workQueue');
   const { deadLetterQueue, priorities = true, ordered = false, deduplication = true } = options;
   if (deadLetterQueue !== undefined && typeof deadLetterQueue?.id !== 'string')
     throw new ConfigError('workQueue.deadLetterQueue', deadLetterQueue, 'the node of another workQueue');

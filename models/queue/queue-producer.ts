@@ -20,7 +20,6 @@ import {
   type Flow,
   type NodeRef,
   type OptionFields,
-  renamedTo,
 } from '../../sim/internal.ts';
 import { sequentialLoop } from '../base/sequential-loop.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
@@ -57,8 +56,6 @@ export interface ProducerOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The maximum number of attempts per message, 50 ms apart. The broker deduplicates them by message id.
    * @defaultValue `5`
@@ -77,7 +74,6 @@ const PRODUCER_OPTIONS: OptionFields<ProducerOptions> = {
   priorities: true,
   groups: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   attempts: true,
   until: true,
 };
@@ -88,8 +84,8 @@ const PRODUCER_OPTIONS: OptionFields<ProducerOptions> = {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function queueProducer(given: ProducerOptions): Actor<ProducerState, Record<never, never>> {
-  const options = checkOptions(given, PRODUCER_OPTIONS, 'queueProducer');
+export function queueProducer(options: ProducerOptions): Actor<ProducerState, Record<never, never>> {
+  checkOptions(options, PRODUCER_OPTIONS, 'queueProducer');
   const { broker, priorities = [0], groups = [], attempts = 5 } = options;
   const every = compile(options.every ?? exponential({ mean: ms(20) }));
   const timeout = parsePeriod(options.timeout ?? ms(200), 'queueProducer.timeout');

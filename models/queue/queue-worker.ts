@@ -17,7 +17,6 @@ import {
   exponential,
   ms,
   parseDuration,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -53,8 +52,6 @@ export interface QueueWorkerOptions extends JobOptions {
    * @defaultValue `'1ms'`
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The downstream calls to make for each job.
    * @defaultValue None.
@@ -71,8 +68,6 @@ export interface QueueWorkerOptions extends JobOptions {
    * @defaultValue `1`
    */
   readonly concurrency?: number;
-  /** @deprecated Use `concurrency`. */
-  readonly atOnce?: number;
   /**
    * The long-poll time of a receive request.
    * @defaultValue `'1s'`
@@ -109,11 +104,9 @@ const QUEUE_WORKER_OPTIONS: OptionFields<QueueWorkerOptions> = {
   ...JOB_OPTIONS,
   queue: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   calls: true,
   reads: true,
   concurrency: true,
-  atOnce: renamedTo('concurrency'),
   wait: true,
   pause: true,
   from: true,
@@ -154,8 +147,8 @@ interface Job {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function queueWorker(given: QueueWorkerOptions): Actor<WorkerState, Record<never, never>> {
-  const options = checkOptions(given, QUEUE_WORKER_OPTIONS, 'queueWorker');
+export function queueWorker(options: QueueWorkerOptions): Actor<WorkerState, Record<never, never>> {
+  checkOptions(options, QUEUE_WORKER_OPTIONS, 'queueWorker');
   const worker = new Worker(options);
   const concurrency = wholeNumber(options.concurrency ?? 1, 'queueWorker.concurrency');
   return defineModel<WorkerState, Record<never, never>>({

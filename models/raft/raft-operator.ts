@@ -55,8 +55,8 @@ export interface RaftOperatorState extends LeaderTarget {
  * Creates an operator that performs scheduled membership changes and leadership transfers on a Raft group.
  * @throws ConfigError if an option is invalid.
  */
-export function raftOperator(given: RaftOperatorOptions): Actor<RaftOperatorState, Record<never, never>> {
-  const options = checkOptions(given, RAFT_OPERATOR_OPTIONS, 'raftOperator');
+export function raftOperator(options: RaftOperatorOptions): Actor<RaftOperatorState, Record<never, never>> {
+  checkOptions(options, RAFT_OPERATOR_OPTIONS, 'raftOperator');
   const settings = leaderCallSettings({ timeout: '3s', maxWait: '4s', pause: '50ms', ...options }, 'raftOperator');
   const steps = options.steps.map((step, i) => ({
     ...step,

@@ -59,8 +59,8 @@ export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
 }
 
 /** Creates a Raft server. An embedded one stores the data of another model. */
-export function raftServer(given: RaftOptions, isEmbedded: boolean): Actor<RaftState, RaftProtocol> {
-  const options = checkOptions(given, RAFT_OPTIONS, 'raft');
+export function raftServer(options: RaftOptions, isEmbedded: boolean): Actor<RaftState, RaftProtocol> {
+  checkOptions(options, RAFT_OPTIONS, 'raft');
   const settings = merged(raftSettings(options), { isEmbedded });
   const byLeader = leaderForwarder([...settings.nodes.values()], settings.maxWait, otherLeader);
   return defineModel<RaftState, RaftProtocol>({

@@ -4,7 +4,6 @@ import {
   ConfigError,
   oneOf,
   parseDuration,
-  renamedTo,
   wholeNumber,
   type Distribution,
   type Duration,
@@ -102,15 +101,11 @@ export interface RaftOptions extends ElectionTimingOptions {
    * @defaultValue `1000`
    */
   readonly maxSessions?: number;
-  /** @deprecated Use `maxSessions`. */
-  readonly mostSessions?: number;
   /**
    * The maximum time that a leader waits for an entry to be committed or a read to be confirmed.
    * @defaultValue `'1s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
   /**
    * The CPU time of a component request on the leader.
    * @defaultValue None.
@@ -135,10 +130,8 @@ export const RAFT_OPTIONS: OptionFields<RaftOptions> = {
   keepEntries: true,
   chunk: true,
   maxSessions: true,
-  mostSessions: renamedTo('maxSessions'),
   maxWait: true,
   serviceTime: true,
-  patience: renamedTo('maxWait'),
 };
 
 /** The validated options, with defaults applied. */

@@ -24,7 +24,6 @@ import {
   parsePeriod,
   s,
   checkFraction,
-  renamedTo,
   type Actor,
   type Context,
   type DiskView,
@@ -55,8 +54,6 @@ export interface ReconnectOptions {
    * @defaultValue `'5s'`, or `first` for `events`.
    */
   readonly max?: Duration;
-  /** @deprecated Use `max`. */
-  readonly most?: Duration;
   /**
    * The jitter, from 0 to 1: each delay varies by up to this fraction in either direction.
    * @defaultValue `0.5`, or `0` for `events`.
@@ -90,8 +87,6 @@ export interface DeviceOptions {
    * @defaultValue `false`
    */
   readonly durable?: boolean;
-  /** @deprecated Use `durable`. */
-  readonly keeps?: boolean;
   /**
    * The delivery or read receipts that the device sends for received messages.
    * @defaultValue None.
@@ -117,8 +112,6 @@ export interface DeviceOptions {
    * @defaultValue `'45s'`
    */
   readonly idleTimeout?: Duration;
-  /** @deprecated Use `idleTimeout`. */
-  readonly silence?: Duration;
   /** The backoff between reconnection attempts. */
   readonly reconnect?: ReconnectOptions;
   /**
@@ -136,8 +129,6 @@ export interface DeviceOptions {
    * @defaultValue None.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The role of the node.
    * @defaultValue `'device'`
@@ -152,21 +143,18 @@ const OPTIONS: OptionFields<DeviceOptions> = {
   resumes: true,
   begins: true,
   durable: true,
-  keeps: renamedTo('durable'),
   receipts: true,
   pollInterval: true,
   hold: true,
   connectTimeout: true,
   idleTimeout: true,
-  silence: renamedTo('idleTimeout'),
   reconnect: true,
   startsWithin: true,
   staysFor: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   role: true,
 };
-const RECONNECT: OptionFields<ReconnectOptions> = { first: true, max: true, most: renamedTo('max'), spread: true };
+const RECONNECT: OptionFields<ReconnectOptions> = { first: true, max: true, spread: true };
 
 export interface DeviceState {
   /** The IDs of the received messages, in order. */
@@ -206,8 +194,8 @@ type DeviceContext = Context<DeviceState>;
  * missed messages).
  * @throws ConfigError if an option is invalid.
  */
-export function device(given: DeviceOptions): Actor<DeviceState, DeviceProtocol> {
-  const options = checkOptions(given, OPTIONS, 'device');
+export function device(options: DeviceOptions): Actor<DeviceState, DeviceProtocol> {
+  checkOptions(options, OPTIONS, 'device');
   const behaviour = new DeviceBehaviour(options);
   return defineModel<DeviceState, DeviceProtocol>({
     role: options.role ?? 'device',

@@ -6,7 +6,7 @@
  * notices. The newest connection wins, and closing an older one does not affect it. A restarted directory is complete
  * again once every gateway has reported.
  */
-import { checkOptions, copyOf, defineModel, parsePeriod, reject, s, renamedTo } from '../../sim/internal.ts';
+import { checkOptions, copyOf, defineModel, parsePeriod, reject, s } from '../../sim/internal.ts';
 import type { Actor, Duration, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { clockOf } from '../base/clock-option.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
@@ -38,8 +38,6 @@ export interface ConnectionDirectoryOptions {
    * @defaultValue `'10s'`
    */
   readonly ttl?: Duration;
-  /** @deprecated Use `ttl`. */
-  readonly expires?: Duration;
   /**
    * The clock of expiry times. With `wall`, as in Redis, a jump shortens or extends the TTL of the entries.
    * @defaultValue `'monotonic'`
@@ -54,7 +52,6 @@ export interface ConnectionDirectoryOptions {
 
 const OPTIONS: OptionFields<ConnectionDirectoryOptions> = {
   ttl: true,
-  expires: renamedTo('ttl'),
   clock: true,
   role: true,
 };
@@ -85,9 +82,9 @@ export const connectionsOf = (state: ConnectionDirectoryState, device: string, n
  * @throws ConfigError if an option is invalid.
  */
 export function connectionDirectory(
-  given: ConnectionDirectoryOptions = {},
+  options: ConnectionDirectoryOptions = {},
 ): Actor<ConnectionDirectoryState, ConnectionDirectoryProtocol> {
-  const options = checkOptions(given, OPTIONS, 'connectionDirectory');
+  checkOptions(options, OPTIONS, 'connectionDirectory');
   const expires = parsePeriod(options.ttl ?? s(10), 'connectionDirectory.ttl');
   const clock = clockOf(options, 'monotonic', 'connectionDirectory');
   return defineModel<ConnectionDirectoryState, ConnectionDirectoryProtocol>({

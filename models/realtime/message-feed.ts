@@ -3,7 +3,7 @@
  * acknowledged. Gateways and other clients poll for messages after their last position. Posts are deduplicated by
  * idempotency key.
  */
-import { checkOptions, defineModel, reject, wholeNumber, renamedTo } from '../../sim/internal.ts';
+import { checkOptions, defineModel, reject, wholeNumber } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
@@ -17,8 +17,6 @@ export interface MessageFeedOptions {
    * @defaultValue `10000`
    */
   readonly historySize?: number;
-  /** @deprecated Use `historySize`. */
-  readonly remembers?: number;
   /**
    * The role of the node.
    * @defaultValue `'feed'`
@@ -28,7 +26,6 @@ export interface MessageFeedOptions {
 
 const OPTIONS: OptionFields<MessageFeedOptions> = {
   historySize: true,
-  remembers: renamedTo('historySize'),
   role: true,
 };
 
@@ -47,8 +44,8 @@ export type MessageFeedProtocol = ComponentProtocol & PollProtocol;
  * key. Its counter is `posted`.
  * @throws ConfigError if an option is invalid.
  */
-export function messageFeed(given: MessageFeedOptions = {}): Actor<MessageFeedState, MessageFeedProtocol> {
-  const options = checkOptions(given, OPTIONS, 'messageFeed');
+export function messageFeed(options: MessageFeedOptions = {}): Actor<MessageFeedState, MessageFeedProtocol> {
+  checkOptions(options, OPTIONS, 'messageFeed');
   const remembers = wholeNumber(options.historySize ?? 10_000, 'messageFeed.historySize');
   const journal = new Journal<MessageFeedState, LiveMessage>(
     'messages',

@@ -25,7 +25,6 @@ import {
   reject,
   s,
   wholeNumber,
-  renamedTo,
   type Actor,
   type Context,
   type Distribution,
@@ -106,8 +105,6 @@ export interface PushGatewayOptions {
    * @defaultValue No limit.
    */
   readonly maxHandshakes?: number;
-  /** @deprecated Use `maxHandshakes`. */
-  readonly admits?: number;
   /**
    * The maximum number of unacknowledged messages per connection, at least 1. A device that falls further behind is
    * disconnected.
@@ -119,8 +116,6 @@ export interface PushGatewayOptions {
    * @defaultValue `1000`
    */
   readonly historySize?: number;
-  /** @deprecated Use `historySize`. */
-  readonly remembers?: number;
   /**
    * The idle time after which a connection gets a ping. It must be above 0. Socket.IO has the same default.
    * @defaultValue `'25s'`
@@ -141,8 +136,6 @@ export interface PushGatewayOptions {
    * @defaultValue `'3s'`
    */
   readonly reportInterval?: Duration;
-  /** @deprecated Use `reportInterval`. */
-  readonly reports?: Duration;
   /**
    * Which connections of a channel receive its messages. With `newest`, older connections get only pings.
    * @defaultValue `'all'`
@@ -159,15 +152,12 @@ const OPTIONS: OptionFields<PushGatewayOptions> = {
   feed: 'the node of a message feed',
   handshake: true,
   maxHandshakes: true,
-  admits: renamedTo('maxHandshakes'),
   buffer: true,
   historySize: true,
-  remembers: renamedTo('historySize'),
   pingInterval: true,
   pingTimeout: true,
   directory: true,
   reportInterval: true,
-  reports: renamedTo('reportInterval'),
   sendsTo: true,
   role: true,
 };
@@ -207,8 +197,8 @@ const attemptIn = (key: string): number => Number(key.slice(key.lastIndexOf('/')
  * `connections`.
  * @throws ConfigError if an option is invalid.
  */
-export function pushGateway(given: PushGatewayOptions): Actor<PushGatewayState, PushGatewayProtocol> {
-  const options = checkOptions(given, OPTIONS, 'pushGateway');
+export function pushGateway(options: PushGatewayOptions): Actor<PushGatewayState, PushGatewayProtocol> {
+  checkOptions(options, OPTIONS, 'pushGateway');
   const behaviour = new GatewayBehaviour(options);
   return defineModel<PushGatewayState, PushGatewayProtocol>({
     role: options.role ?? 'gateway',

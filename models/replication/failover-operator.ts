@@ -32,7 +32,6 @@ import {
   parseDuration,
   parsePeriod,
   wholeNumber,
-  renamedTo,
   type Actor,
   type Context,
   type DiskView,
@@ -82,15 +81,11 @@ export interface FailoverOperatorOptions {
    * @defaultValue N − 1, which suits `semi-sync` replication.
    */
   readonly minResponses?: number;
-  /** @deprecated Use `minResponses`. */
-  readonly answers?: number;
   /**
    * How long the operator must observe no serving primary before it starts a failover. `'never'` disables this trigger.
    * @defaultValue `'500ms'`
    */
   readonly failoverAfter?: Duration | 'never';
-  /** @deprecated Use `failoverAfter`. */
-  readonly silence?: Duration | 'never';
   /**
    * The times of scheduled switchovers, on the operator's clock.
    * @defaultValue No switchovers.
@@ -123,9 +118,7 @@ const FAILOVER_OPERATOR_OPTIONS: OptionFields<FailoverOperatorOptions> = {
   nodes: 'a list of nodes',
   choose: true,
   minResponses: true,
-  answers: renamedTo('minResponses'),
   failoverAfter: true,
-  silence: renamedTo('failoverAfter'),
   at: true,
   every: true,
   timeout: true,
@@ -181,9 +174,9 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function failoverOperator(
-  given: FailoverOperatorOptions,
+  options: FailoverOperatorOptions,
 ): Actor<FailoverOperatorState, FailoverOperatorProtocol> {
-  const options = checkOptions(given, FAILOVER_OPERATOR_OPTIONS, 'failoverOperator');
+  checkOptions(options, FAILOVER_OPERATOR_OPTIONS, 'failoverOperator');
   const settings = settingsOf(options);
   const init = (ctx: Pick<OperatorContext, 'clock'>): FailoverOperatorState => ({
     term: 0,

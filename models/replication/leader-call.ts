@@ -18,7 +18,6 @@ import {
   type Micros,
   type NodeRef,
   type Op,
-  renamedTo,
   type OptionFields,
 } from '../../sim/internal.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
@@ -32,15 +31,11 @@ export interface LeaderCallOptions<P> {
    * @defaultValue `'400ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly attempt?: Duration;
   /**
    * The maximum total time for all attempts.
    * @defaultValue `'2s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
   /**
    * The delay before the next attempt. It must be positive.
    * @defaultValue `'20ms'`
@@ -51,9 +46,7 @@ export interface LeaderCallOptions<P> {
 export const LEADER_CALL_OPTIONS: OptionFields<LeaderCallOptions<never>> = {
   nodes: 'a list of nodes',
   timeout: true,
-  attempt: renamedTo('timeout'),
   maxWait: true,
-  patience: renamedTo('maxWait'),
   pause: true,
 };
 

@@ -64,8 +64,8 @@ import { replicaVocabulary, formatChange } from './replica-wording.ts';
  * replication lag. Use the same actor for all nodes.
  * @throws ConfigError if an option is invalid.
  */
-export function primaryReplica(given: PrimaryReplicaOptions): Actor<ReplicaState, ReplicaProtocol> {
-  const options = checkOptions(given, PRIMARY_REPLICA_OPTIONS, 'primaryReplica');
+export function primaryReplica(options: PrimaryReplicaOptions): Actor<ReplicaState, ReplicaProtocol> {
+  checkOptions(options, PRIMARY_REPLICA_OPTIONS, 'primaryReplica');
   const settings = replicaSettings(options);
   const byPrimary = leaderForwarder(settings.nodes, settings.maxWait, otherPrimary);
   const handlers = replicaHandlers(settings);

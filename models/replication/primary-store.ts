@@ -16,8 +16,8 @@ export type PrimaryStoreOptions = LeaderCallOptions<ReplicatedKvProtocol>;
  * a failover.
  * @throws ConfigError if an option is invalid.
  */
-export function primaryStore(given: PrimaryStoreOptions): KvStore {
-  const options = checkOptions(given, LEADER_CALL_OPTIONS, 'primaryStore');
+export function primaryStore(options: PrimaryStoreOptions): KvStore {
+  checkOptions(options, LEADER_CALL_OPTIONS, 'primaryStore');
   const settings = leaderCallSettings(options, 'primaryStore');
   return {
     *read(key, _operation, ctx) {

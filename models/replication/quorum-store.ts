@@ -30,7 +30,6 @@ import {
   type Duration,
   type Flow,
   type NodeRef,
-  renamedTo,
   type OptionFields,
   type Waitable,
 } from '../../sim/internal.ts';
@@ -68,8 +67,6 @@ export interface QuorumStoreOptions {
    * @defaultValue `'200ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly attempt?: Duration;
   /**
    * The maximum number of attempts per replica in each phase of an operation, including the first. Retries are safe.
    * @defaultValue `3`
@@ -84,7 +81,6 @@ const QUORUM_STORE_OPTIONS: OptionFields<QuorumStoreOptions> = {
   readRepair: true,
   reach: true,
   timeout: true,
-  attempt: renamedTo('timeout'),
   attempts: true,
 };
 
@@ -110,8 +106,8 @@ interface Answer<T> {
  * The only supported update is `write`.
  * @throws ConfigError if an option is invalid.
  */
-export function quorumStore(given: QuorumStoreOptions): KvStore {
-  const options = checkOptions(given, QUORUM_STORE_OPTIONS, 'quorumStore');
+export function quorumStore(options: QuorumStoreOptions): KvStore {
+  checkOptions(options, QUORUM_STORE_OPTIONS, 'quorumStore');
   const settings = settingsOf(options);
   return {
     read: (key, operation, ctx) => read(key, operation, settings, ctx),

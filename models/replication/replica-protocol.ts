@@ -11,7 +11,6 @@ import {
   type Duration,
   type Micros,
   type NodeRef,
-  renamedTo,
   type OptionFields,
   type Sampler,
 } from '../../sim/internal.ts';
@@ -186,8 +185,6 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
    * @defaultValue `'1s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
   /**
    * The maximum number of entries in one append.
    * @defaultValue `64`
@@ -198,8 +195,6 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
    * @defaultValue No CPU time.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The replication lag: how long the primary holds an entry before shipping it. A failover can lose the updates of
    * this period. It requires `async` replication.
@@ -260,10 +255,8 @@ export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
   heartbeat: true,
   lease: true,
   maxWait: true,
-  patience: renamedTo('maxWait'),
   batch: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   lag: true,
   lostTail: true,
   onReplicaLoss: true,

@@ -46,8 +46,8 @@ const SESSION_STORE_OPTIONS: OptionFields<SessionStoreOptions> = { ...LEADER_CAL
  * errors.
  * @throws ConfigError if an option is invalid.
  */
-export function sessionStore(given: SessionStoreOptions, where: string): KvStore {
-  const options = checkOptions(given, SESSION_STORE_OPTIONS, where);
+export function sessionStore(options: SessionStoreOptions, where: string): KvStore {
+  checkOptions(options, SESSION_STORE_OPTIONS, where);
   const settings = leaderCallSettings(options, where);
   const readAt = oneOf(options.readAt ?? 'leader', ['leader', 'any'], `${where}.readAt`);
   return {

@@ -8,7 +8,7 @@
  *
  * The balance is counted in thousandths of a token, so rounding errors do not accumulate.
  */
-import { ConfigError, checkOptions, renamedTo, wholeNumber, type OptionFields } from '../../sim/internal.ts';
+import { ConfigError, checkOptions, wholeNumber, type OptionFields } from '../../sim/internal.ts';
 
 export interface RetryBudgetOptions {
   /**
@@ -26,15 +26,12 @@ export interface RetryBudgetOptions {
    * @defaultValue `100`
    */
   readonly max?: number;
-  /** @deprecated Use `max`. */
-  readonly most?: number;
 }
 
 const RETRY_BUDGET_OPTIONS: OptionFields<RetryBudgetOptions> = {
   share: true,
   initial: true,
   max: true,
-  most: renamedTo('max'),
 };
 
 /** A validated retry budget. The caller stores the balance, in thousandths of a token. */
@@ -52,8 +49,8 @@ const TOKEN = 1_000;
  * Creates a retry budget, which limits retries to a fraction of the requests to prevent retry storms.
  * @throws ConfigError if an option is invalid.
  */
-export function retryBudget(given: RetryBudgetOptions = {}): RetryBudget {
-  const options = checkOptions(given, RETRY_BUDGET_OPTIONS, 'budget');
+export function retryBudget(options: RetryBudgetOptions = {}): RetryBudget {
+  checkOptions(options, RETRY_BUDGET_OPTIONS, 'budget');
   const { share = 0.1, initial = 10, max = 100 } = options;
   const deposit = Math.round(share * TOKEN);
   if (!(share >= 0 && share <= 1) || Math.abs(deposit - share * TOKEN) > 1e-9) {

@@ -4,14 +4,7 @@
  * Every request ends exactly once, with a response or an error. A request that carries `within` (its caller's remaining
  * time) is abandoned when that has elapsed. A crash loses the state of all policies.
  */
-import {
-  ConfigError,
-  checkOptions,
-  defineModel,
-  parsePeriod,
-  renamedTo,
-  type OptionFields,
-} from '../../sim/internal.ts';
+import { ConfigError, checkOptions, defineModel, parsePeriod, type OptionFields } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { PolicyChain, type PolicyStates } from './chain.ts';
 import type { CallScope, Policy } from './policy.ts';
@@ -27,8 +20,6 @@ export interface SidecarOptions<P> {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * Whether to send the remaining time as `within` (deadline propagation).
    * @defaultValue `false`
@@ -60,7 +51,6 @@ const SIDECAR_OPTIONS: OptionFields<SidecarOptions<never>> = {
   targets: 'a list of nodes',
   policies: 'a list of policies',
   timeout: true,
-  deadline: renamedTo('timeout'),
   propagates: true,
   cancels: true,
   keyOf: true,
@@ -82,8 +72,8 @@ export interface SidecarState {
  * `forwarded`, `ok`, `failed`, and those of its policies.
  * @throws ConfigError if an option is invalid.
  */
-export function sidecar<P>(given: SidecarOptions<P>): Actor<SidecarState, P> {
-  const options = checkOptions(given, SIDECAR_OPTIONS, 'sidecar');
+export function sidecar<P>(options: SidecarOptions<P>): Actor<SidecarState, P> {
+  checkOptions(options, SIDECAR_OPTIONS, 'sidecar');
   const { targets } = options;
   if (targets.length === 0) throw new ConfigError('sidecar.targets', targets, 'at least one target');
   const chain = new PolicyChain(options.policies, 'sidecar.policies');

@@ -1,6 +1,5 @@
 /** The options of a downstream call. */
 import {
-  renamedTo,
   type Distribution,
   type Duration,
   type NodeRef,
@@ -49,8 +48,6 @@ export interface DownstreamCall {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The retry policy, such as `fullJitter()`.
    * @defaultValue No retries.
@@ -175,7 +172,6 @@ export const CALL_OPTIONS: OptionFields<DownstreamCall> = {
   message: true,
   payload: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   retry: true,
   optional: true,
   expects: true,

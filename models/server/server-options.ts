@@ -5,7 +5,6 @@ import {
   checkOptions,
   compile,
   parseDuration,
-  renamedTo,
   checkFraction,
   wholeNumber,
   checkMethods,
@@ -56,8 +55,6 @@ export interface ServerOptions {
    * @defaultValue `'1ms'`
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The time that each request waits after its CPU work, as for I/O. It uses no core, but holds a thread. A fault that
    * slows the CPU by a factor stretches it too.
@@ -134,8 +131,6 @@ export interface ServerOptions {
    * @defaultValue No limit.
    */
   readonly maxWait?: Distribution;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Distribution;
   /**
    * Whether queued requests that have an id can be cancelled.
    * @defaultValue `false`
@@ -163,7 +158,6 @@ export const SERVER_OPTIONS: OptionFields<ServerOptions> = {
   queue: true,
   discipline: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   latency: true,
   endpoints: true,
   maxInMemory: true,
@@ -178,7 +172,6 @@ export const SERVER_OPTIONS: OptionFields<ServerOptions> = {
   maxInFlight: true,
   maxQueueTime: true,
   maxWait: true,
-  patience: renamedTo('maxWait'),
   cancellable: true,
   admission: true,
   countsKeys: true,

@@ -29,8 +29,10 @@ export interface ServerProtocol extends ServiceProtocol, ComponentProtocol {}
  * queue: 10, serviceTime: exponential({ mean: '10ms' }) }))`.
  * @throws ConfigError if an option is invalid.
  */
-export function serverNode(given: ServerOptions = {}): Pick<NodeOptions<ServerState, ServerProtocol>, 'actor' | 'cpu'> {
-  const options = checkOptions(given, SERVER_OPTIONS, 'server');
+export function serverNode(
+  options: ServerOptions = {},
+): Pick<NodeOptions<ServerState, ServerProtocol>, 'actor' | 'cpu'> {
+  checkOptions(options, SERVER_OPTIONS, 'server');
   return { actor: server(options), cpu: cpuFor(options) };
 }
 
@@ -39,8 +41,8 @@ export function serverNode(given: ServerOptions = {}): Pick<NodeOptions<ServerSt
  * Use `serverNode` to also size its CPU. Counters: `served`, `failed`, `shed`, `expired`, `cancelled`, `async-failed`.
  * @throws ConfigError if an option is invalid.
  */
-export function server(given: ServerOptions = {}): Actor<ServerState, ServerProtocol> {
-  const options = checkOptions(given, SERVER_OPTIONS, 'server');
+export function server(options: ServerOptions = {}): Actor<ServerState, ServerProtocol> {
+  checkOptions(options, SERVER_OPTIONS, 'server');
   const handler = new RequestHandler(options);
   return defineModel<ServerState, ServerProtocol>({
     role: options.role ?? 'server',

@@ -31,7 +31,6 @@ import {
   type Duration,
   type Flow,
   type NodeRef,
-  renamedTo,
   type OptionFields,
   type Waitable,
 } from '../../sim/internal.ts';
@@ -56,8 +55,6 @@ export interface SessionClientOptions {
    * @defaultValue All four.
    */
   readonly guarantees?: readonly SessionGuarantee[];
-  /** @deprecated Use `guarantees`. */
-  readonly promises?: readonly SessionGuarantee[];
   /**
    * The keys to choose from, with equal probability.
    * @defaultValue `['x', 'y']`
@@ -83,21 +80,17 @@ export interface SessionClientOptions {
    * @defaultValue `'1s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
 }
 
 const SESSION_CLIENT_OPTIONS: OptionFields<SessionClientOptions> = {
   servers: 'a list of servers',
   writeAt: true,
   guarantees: true,
-  promises: renamedTo('guarantees'),
   keys: true,
   reads: true,
   think: true,
   until: true,
   maxWait: true,
-  patience: renamedTo('maxWait'),
 };
 
 export interface SessionClientState {
@@ -138,8 +131,8 @@ interface Settings extends Pace {
  * consistent servers.
  * @throws ConfigError if an option is invalid.
  */
-export function sessionClient(given: SessionClientOptions): Actor<SessionClientState, Record<never, never>> {
-  const options = checkOptions(given, SESSION_CLIENT_OPTIONS, 'sessionClient');
+export function sessionClient(options: SessionClientOptions): Actor<SessionClientState, Record<never, never>> {
+  checkOptions(options, SESSION_CLIENT_OPTIONS, 'sessionClient');
   const {
     servers,
     writeAt = servers,

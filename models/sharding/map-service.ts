@@ -19,7 +19,6 @@ import {
   ms,
   parseDuration,
   reject,
-  renamedTo,
   type OptionFields,
   type Actor,
   type Context,
@@ -61,8 +60,6 @@ export interface MapServiceOptions<C = unknown> {
    * @defaultValue `'1s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: Duration;
   /**
    * The delay before a failed step is retried.
    * @defaultValue `'50ms'`
@@ -77,7 +74,6 @@ const MAP_SERVICE_OPTIONS: OptionFields<MapServiceOptions<never>> = {
   plan: true,
   dropAfter: true,
   timeout: true,
-  patience: renamedTo('timeout'),
   retryAfter: true,
 };
 
@@ -127,8 +123,8 @@ const WORK = 'work';
  * Creates the map service of a sharded store, which stores the shard map and coordinates online resharding.
  * @throws ConfigError if an option is invalid.
  */
-export function mapService<C>(given: MapServiceOptions<C>): Actor<MapServiceState, MapProtocol> {
-  const options = checkOptions(given, MAP_SERVICE_OPTIONS, 'mapService');
+export function mapService<C>(options: MapServiceOptions<C>): Actor<MapServiceState, MapProtocol> {
+  checkOptions(options, MAP_SERVICE_OPTIONS, 'mapService');
   const settings = settingsOf(options);
   const first: Known = { serial: 0, map: copyOf(options.map), work: [], planned: 0, done: 0 };
   const stateOf = (known: Known): MapServiceState => ({ known: copyOf(known), written: copyOf(known), failed: false });

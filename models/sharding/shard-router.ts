@@ -14,7 +14,6 @@ import {
   defineModel,
   ms,
   parseDuration,
-  renamedTo,
   type OptionFields,
   type Actor,
   type Context,
@@ -48,15 +47,11 @@ export interface ShardRouterOptions<C = unknown> {
    * @defaultValue `'250ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The maximum time for which a request that is rejected with `moved` is retried.
    * @defaultValue `'1s'`
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly patience?: Duration;
   /**
    * The delay between attempts.
    * @defaultValue `'30ms'`
@@ -71,9 +66,7 @@ const SHARD_ROUTER_OPTIONS: OptionFields<ShardRouterOptions<never>> = {
   mapService: 'the node of a map service',
   refreshEvery: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   maxWait: true,
-  patience: renamedTo('maxWait'),
   retryAfter: true,
 };
 
@@ -100,8 +93,8 @@ type RouterContext = Context<RouterState>;
  * resharding.
  * @throws ConfigError if an option is invalid.
  */
-export function shardRouter<C>(given: ShardRouterOptions<C>): Actor<RouterState, RouterProtocol> {
-  const options = checkOptions(given, SHARD_ROUTER_OPTIONS, 'shardRouter');
+export function shardRouter<C>(options: ShardRouterOptions<C>): Actor<RouterState, RouterProtocol> {
+  checkOptions(options, SHARD_ROUTER_OPTIONS, 'shardRouter');
   const settings = settingsOf(options);
   return defineModel<RouterState, RouterProtocol>({
     role: 'router',

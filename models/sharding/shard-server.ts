@@ -22,7 +22,6 @@ import {
   ms,
   parseDuration,
   reject,
-  renamedTo,
   byName,
   type OptionFields,
   type Actor,
@@ -53,8 +52,6 @@ export interface ShardServerOptions<C = unknown> {
    * @defaultValue `'300ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly patience?: Duration;
 }
 
 const SHARD_SERVER_OPTIONS: OptionFields<ShardServerOptions<never>> = {
@@ -62,7 +59,6 @@ const SHARD_SERVER_OPTIONS: OptionFields<ShardServerOptions<never>> = {
   map: 'a shard map created by shardMap()',
   fencing: true,
   timeout: true,
-  patience: renamedTo('timeout'),
 };
 
 interface Settings {
@@ -75,8 +71,8 @@ interface Settings {
  * Creates a key-value server for sharding, which owns some shards and can hand them over while clients write. It
  * reports the counters `served` and `moved` (rejections).
  */
-export function shardServer<C>(given: ShardServerOptions<C>): Actor<ShardServerState, ShardProtocol> {
-  const options = checkOptions(given, SHARD_SERVER_OPTIONS, 'shardServer');
+export function shardServer<C>(options: ShardServerOptions<C>): Actor<ShardServerState, ShardProtocol> {
+  checkOptions(options, SHARD_SERVER_OPTIONS, 'shardServer');
   const { map, fencing = true, timeout = ms(300) } = options;
   const sharding = options.sharding as Sharding;
   const settings: Settings = { sharding, fencing, timeout: parseDuration(timeout, 'shardServer.timeout') };

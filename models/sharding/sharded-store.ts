@@ -7,7 +7,6 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-  renamedTo,
   type OptionFields,
 } from '../../sim/internal.ts';
 import { merged } from '../base/merged.ts';
@@ -23,8 +22,6 @@ export interface ShardedStoreOptions {
    * @defaultValue `'1500ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The value that a read returns for a key that was never written, such as `[]` for sets.
    * @defaultValue `null`
@@ -35,7 +32,6 @@ export interface ShardedStoreOptions {
 const SHARDED_STORE_OPTIONS: OptionFields<ShardedStoreOptions> = {
   router: 'the node of a router',
   timeout: true,
-  deadline: renamedTo('timeout'),
   initial: true,
 };
 
@@ -43,8 +39,8 @@ const SHARDED_STORE_OPTIONS: OptionFields<ShardedStoreOptions> = {
  * Creates a `KvStore` adapter that accesses a sharded store through a router.
  * @throws ConfigError if an option is invalid.
  */
-export function shardedStore(given: ShardedStoreOptions): KvStore {
-  const options = checkOptions(given, SHARDED_STORE_OPTIONS, 'shardedStore');
+export function shardedStore(options: ShardedStoreOptions): KvStore {
+  checkOptions(options, SHARDED_STORE_OPTIONS, 'shardedStore');
   const { router, initial = null } = options;
   const deadline = parseDuration(options.timeout ?? ms(1_500), 'shardedStore.timeout');
   const settings: Settings = { router, initial, deadline };

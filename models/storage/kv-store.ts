@@ -29,7 +29,6 @@ import {
   defineModel,
   oneOf,
   reject,
-  renamedTo,
   wholeNumber,
   type OptionFields,
   type Actor,
@@ -57,8 +56,6 @@ export interface KvStoreOptions extends DeadlineOptions {
    * @defaultValue No CPU time.
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The log is compacted when its records exceed the number of keys by this many. At least 1.
    * @defaultValue `10_000`
@@ -79,7 +76,6 @@ export interface KvStoreOptions extends DeadlineOptions {
 const KV_STORE_OPTIONS: OptionFields<KvStoreOptions> = {
   fsync: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   compactAfter: true,
   fencing: true,
   dropExpired: true,
@@ -127,8 +123,8 @@ type StoreContext = Context<KvStoreState>;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function kvStore(given: KvStoreOptions = {}): Actor<KvStoreState, KvStoreProtocol> {
-  const options = checkOptions(given, KV_STORE_OPTIONS, 'store');
+export function kvStore(options: KvStoreOptions = {}): Actor<KvStoreState, KvStoreProtocol> {
+  checkOptions(options, KV_STORE_OPTIONS, 'store');
   const store = new KvTable(options);
   return defineModel<KvStoreState, KvStoreProtocol>({
     role: options.role ?? 'store',

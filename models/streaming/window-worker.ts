@@ -25,7 +25,6 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
-  renamedTo,
   us,
   wholeNumber,
   type Actor,
@@ -99,8 +98,6 @@ export interface WindowWorkerOptions {
    * @defaultValue `'with-checkpoint'`
    */
   readonly emit?: 'with-checkpoint' | 'at-once';
-  /** @deprecated Use `emit`. */
-  readonly answers?: 'with-checkpoint' | 'at-once';
   /**
    * Whether the source positions are saved atomically with the state, or separately, which loses events in a crash.
    * @defaultValue `'with-state'`
@@ -116,8 +113,6 @@ export interface WindowWorkerOptions {
    * @defaultValue `'20us'`
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
 }
 
 const OPTIONS: OptionFields<WindowWorkerOptions> = {
@@ -131,10 +126,8 @@ const OPTIONS: OptionFields<WindowWorkerOptions> = {
   part: true,
   parts: true,
   emit: true,
-  answers: renamedTo('emit'),
   positions: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
 };
 
 interface Input {
@@ -174,8 +167,8 @@ const NOTED_LAG = ms(2_000);
  *
  * @throws ConfigError if an option is invalid.
  */
-export function windowWorker(given: WindowWorkerOptions): Actor<WindowWorkerState, Record<never, never>> {
-  const options = checkOptions(given, OPTIONS, 'windowWorker');
+export function windowWorker(options: WindowWorkerOptions): Actor<WindowWorkerState, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'windowWorker');
   const worker = new Worker(options);
   return defineModel<WindowWorkerState, Record<never, never>>({
     role: 'worker',

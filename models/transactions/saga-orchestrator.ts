@@ -24,7 +24,6 @@ import {
   oneOf,
   parseDuration,
   reject,
-  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -85,8 +84,6 @@ export interface SagaOrchestratorOptions {
    * @defaultValue `'100ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The number of attempts at a step before the pivot, after which the saga is compensated. At least 1.
    * @defaultValue `3`
@@ -99,7 +96,6 @@ const SAGA_ORCHESTRATOR_OPTIONS: OptionFields<SagaOrchestratorOptions> = {
   pivot: true,
   log: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   attempts: true,
 };
 
@@ -127,8 +123,8 @@ const endOf = (id: string): string => `end of ${id}`;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function sagaOrchestrator(given: SagaOrchestratorOptions): Actor<SagaOrchestratorState, SagaProtocol> {
-  const options = checkOptions(given, SAGA_ORCHESTRATOR_OPTIONS, 'sagaOrchestrator');
+export function sagaOrchestrator(options: SagaOrchestratorOptions): Actor<SagaOrchestratorState, SagaProtocol> {
+  checkOptions(options, SAGA_ORCHESTRATOR_OPTIONS, 'sagaOrchestrator');
   const settings = settingsOf(options);
   return defineModel<SagaOrchestratorState, SagaProtocol>({
     role: 'orchestrator',

@@ -17,7 +17,6 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-  renamedTo,
 } from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { attempt } from '../base/attempt.ts';
@@ -52,14 +51,11 @@ export interface ThreePhaseCoordinatorOptions {
    * @defaultValue `'80ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const THREE_PHASE_COORDINATOR_OPTIONS: OptionFields<ThreePhaseCoordinatorOptions> = {
   participants: 'a list of participants',
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 interface Settings {
@@ -74,9 +70,9 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function threePhaseCoordinator(
-  given: ThreePhaseCoordinatorOptions,
+  options: ThreePhaseCoordinatorOptions,
 ): Actor<CommitCoordinatorState, ThreePhaseCoordinatorProtocol> {
-  const options = checkOptions(given, THREE_PHASE_COORDINATOR_OPTIONS, 'threePhaseCoordinator');
+  checkOptions(options, THREE_PHASE_COORDINATOR_OPTIONS, 'threePhaseCoordinator');
   const settings: Settings = {
     participants: options.participants,
     timeout: parseDuration(options.timeout ?? '80ms', 'threePhaseCoordinator.timeout'),

@@ -26,7 +26,6 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-  renamedTo,
 } from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { attempt } from '../base/attempt.ts';
@@ -63,15 +62,12 @@ export interface ThreePhaseParticipantOptions extends CommitParticipantOptions<T
    * @defaultValue `'60ms'`
    */
   readonly requestTimeout?: Duration;
-  /** @deprecated Use `requestTimeout`. */
-  readonly deadline?: Duration;
 }
 
 const THREE_PHASE_PARTICIPANT_OPTIONS: OptionFields<ThreePhaseParticipantOptions> = {
   ...COMMIT_PARTICIPANT_OPTIONS,
   timeout: true,
   requestTimeout: true,
-  deadline: renamedTo('requestTimeout'),
 };
 
 interface Settings {
@@ -87,9 +83,9 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function threePhaseParticipant(
-  given: ThreePhaseParticipantOptions,
+  options: ThreePhaseParticipantOptions,
 ): Actor<CommitParticipantState, ThreePhaseProtocol> {
-  const options = checkOptions(given, THREE_PHASE_PARTICIPANT_OPTIONS, 'threePhaseParticipant');
+  checkOptions(options, THREE_PHASE_PARTICIPANT_OPTIONS, 'threePhaseParticipant');
   const settings: Settings = {
     participants: options.participants,
     timeout: parseDuration(options.timeout ?? '300ms', 'threePhaseParticipant.timeout'),

@@ -18,7 +18,6 @@ import {
   oneOf,
   parseDuration,
   reject,
-  renamedTo,
   type Actor,
   type Duration,
   type Flow,
@@ -58,15 +57,12 @@ export interface TwoPhaseCoordinatorOptions {
    * @defaultValue `'150ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const TWO_PHASE_COORDINATOR_OPTIONS: OptionFields<TwoPhaseCoordinatorOptions> = {
   participants: 'a list of participants',
   decision: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 interface Settings {
@@ -81,9 +77,9 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function twoPhaseCoordinator(
-  given: TwoPhaseCoordinatorOptions,
+  options: TwoPhaseCoordinatorOptions,
 ): Actor<CommitCoordinatorState, CoordinatorProtocol> {
-  const options = checkOptions(given, TWO_PHASE_COORDINATOR_OPTIONS, 'twoPhaseCoordinator');
+  checkOptions(options, TWO_PHASE_COORDINATOR_OPTIONS, 'twoPhaseCoordinator');
   const settings: Settings = {
     participants: options.participants,
     forced: oneOf(options.decision ?? 'forced', ['forced', 'lazy'], 'twoPhaseCoordinator.decision') === 'forced',

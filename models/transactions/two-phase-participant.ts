@@ -23,7 +23,6 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
-  renamedTo,
 } from '../../sim/internal.ts';
 import { attempt } from '../base/attempt.ts';
 import type { InquiryProtocol, CommitOutcome, ParticipantProtocol } from './commit-protocol.ts';
@@ -48,15 +47,12 @@ export interface TwoPhaseParticipantOptions extends CommitParticipantOptions<Par
    * @defaultValue `'100ms'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
 }
 
 const TWO_PHASE_PARTICIPANT_OPTIONS: OptionFields<TwoPhaseParticipantOptions> = {
   ...COMMIT_PARTICIPANT_OPTIONS,
   askAfter: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
 };
 
 interface Settings {
@@ -71,9 +67,9 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function twoPhaseParticipant(
-  given: TwoPhaseParticipantOptions,
+  options: TwoPhaseParticipantOptions,
 ): Actor<CommitParticipantState, ParticipantProtocol> {
-  const options = checkOptions(given, TWO_PHASE_PARTICIPANT_OPTIONS, 'twoPhaseParticipant');
+  checkOptions(options, TWO_PHASE_PARTICIPANT_OPTIONS, 'twoPhaseParticipant');
   const settings: Settings = {
     participants: options.participants,
     askAfter: parsePeriod(options.askAfter ?? '250ms', 'twoPhaseParticipant.askAfter'),

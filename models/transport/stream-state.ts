@@ -5,7 +5,6 @@ import {
   parseDuration,
   parsePeriod,
   wholeNumber,
-  renamedTo,
   type Duration,
   type Micros,
   type NodeRef,
@@ -71,8 +70,6 @@ export interface StreamOptions {
    * @defaultValue No buffer: each message is delivered immediately.
    */
   readonly receiveBuffer?: number;
-  /** @deprecated Use `receiveBuffer`. */
-  readonly holds?: number;
   /**
    * The duration of TIME-WAIT, in which a closed end still responds to late segments. It must be above 0. The default
    * follows Linux.
@@ -94,7 +91,6 @@ export const STREAM_OPTIONS: OptionFields<StreamOptions> = {
   window: true,
   initialWindow: true,
   receiveBuffer: true,
-  holds: renamedTo('receiveBuffer'),
   linger: true,
   ackEvery: true,
 };
@@ -169,8 +165,8 @@ function whole(value: number, field: string): number {
  * Validates the options and applies defaults.
  * @throws ConfigError if an option is invalid.
  */
-export function readStreamOptions(given: StreamOptions = {}): StreamSettings {
-  const options = checkOptions(given, STREAM_OPTIONS, 'stream');
+export function readStreamOptions(options: StreamOptions = {}): StreamSettings {
+  checkOptions(options, STREAM_OPTIONS, 'stream');
   const minTimeout = parsePeriod(options.minTimeout ?? '200ms', 'stream.minTimeout');
   const maxTimeout = parseDuration(options.maxTimeout ?? '60s', 'stream.maxTimeout');
   if (maxTimeout < minTimeout)

@@ -12,7 +12,7 @@
  * as in HTTP/2. With `multiplex: false`, each call has its own connection and handshake, and a loss affects only that
  * call.
  */
-import { checkOptions, ConfigError, renamedTo, type OptionFields, type Context } from '../../sim/internal.ts';
+import { checkOptions, ConfigError, type OptionFields, type Context } from '../../sim/internal.ts';
 import { StreamHost, type HasStreams } from './stream-host.ts';
 import { readStreamOptions, STREAM_OPTIONS, type Segment, type StreamOptions, type StreamRef } from './stream-state.ts';
 
@@ -68,17 +68,15 @@ export interface RpcEvent {
   readonly status?: string;
 }
 
-export interface RpcOptions extends Omit<StreamOptions, 'receiveBuffer' | 'holds'> {
+export interface RpcOptions extends Omit<StreamOptions, 'receiveBuffer'> {
   /**
    * Whether all calls to a peer share one connection.
    * @defaultValue `true`
    */
   readonly multiplex?: boolean;
-  /** @deprecated Use `multiplex`. */
-  readonly shares?: boolean;
 }
 
-const RPC_OPTIONS: OptionFields<RpcOptions> = { ...STREAM_OPTIONS, multiplex: true, shares: renamedTo('multiplex') };
+const RPC_OPTIONS: OptionFields<RpcOptions> = { ...STREAM_OPTIONS, multiplex: true };
 
 /**
  * Manages one node's gRPC-style streaming calls. It holds only configuration. The actor must pass its segments to

@@ -14,7 +14,6 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  renamedTo,
   s,
   type Actor,
   type Context,
@@ -45,8 +44,6 @@ export interface WebhookReceiverOptions {
    * @defaultValue `'1ms'`
    */
   readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The maximum age of a request's signature. Older requests are rejected. Must be positive.
    * @defaultValue `'5m'`
@@ -58,7 +55,6 @@ const OPTIONS: OptionFields<WebhookReceiverOptions> = {
   stores: true,
   idempotent: true,
   serviceTime: true,
-  service: renamedTo('serviceTime'),
   tolerance: true,
 };
 
@@ -89,8 +85,8 @@ const JOURNAL = new Journal<WebhookReceiverState, string>(
  *
  * @throws ConfigError if an option is invalid.
  */
-export function webhookReceiver(given: WebhookReceiverOptions = {}): Actor<WebhookReceiverState, WebhookProtocol> {
-  const options = checkOptions(given, OPTIONS, 'webhookReceiver');
+export function webhookReceiver(options: WebhookReceiverOptions = {}): Actor<WebhookReceiverState, WebhookProtocol> {
+  checkOptions(options, OPTIONS, 'webhookReceiver');
   const receiver = new Receiver(options);
   return defineModel<WebhookReceiverState, WebhookProtocol>({
     role: 'endpoint',

@@ -19,7 +19,6 @@ import {
   equalJitter,
   ms,
   parsePeriod,
-  renamedTo,
   s,
   wholeNumber,
   type Actor,
@@ -47,8 +46,6 @@ export interface WebhookSenderOptions {
    * @defaultValue `false`
    */
   readonly useAsk?: boolean;
-  /** @deprecated Use `useAsk`. */
-  readonly asks?: boolean;
   /**
    * The retry policy, which sets the backoff and the number of attempts.
    * @defaultValue 16 attempts over about nine hours: `equalJitter` from 1 s to 1 h.
@@ -59,8 +56,6 @@ export interface WebhookSenderOptions {
    * @defaultValue `'5s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * Whether the events of one key are delivered in order.
    * @defaultValue `false`
@@ -71,29 +66,21 @@ export interface WebhookSenderOptions {
    * @defaultValue `Infinity`
    */
   readonly disableAfter?: number;
-  /** @deprecated Use `disableAfter`. */
-  readonly offAfter?: number;
   /**
    * The interval between probes of a disabled endpoint. Must be positive.
    * @defaultValue `'1m'`
    */
   readonly probeEvery?: Duration;
-  /** @deprecated Use `probeEvery`. */
-  readonly lookAgain?: Duration;
 }
 
 const OPTIONS: OptionFields<WebhookSenderOptions> = {
   endpoint: 'a webhookReceiver node or a list of nodes',
   useAsk: true,
-  asks: renamedTo('useAsk'),
   retry: true,
   timeout: true,
-  deadline: renamedTo('timeout'),
   ordered: true,
   disableAfter: true,
-  offAfter: renamedTo('disableAfter'),
   probeEvery: true,
-  lookAgain: renamedTo('probeEvery'),
 };
 
 interface PendingEvent {
@@ -138,8 +125,8 @@ const AT_ONCE = 8;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function webhookSender(given: WebhookSenderOptions): Actor<WebhookSenderState, ComponentProtocol> {
-  const options = checkOptions(given, OPTIONS, 'webhookSender');
+export function webhookSender(options: WebhookSenderOptions): Actor<WebhookSenderState, ComponentProtocol> {
+  checkOptions(options, OPTIONS, 'webhookSender');
   const sender = new Sender(options);
   return defineModel<WebhookSenderState, ComponentProtocol>({
     role: 'sender',

@@ -75,7 +75,7 @@ export function billedOrders({
   const bills = world.node('bills', { actor: transactionalStore({ changeFeed: timed, idleTimeout: s(1) }) });
   // Attempts are unlimited, because a dead-lettered event would leave an order without a bill.
   const queue = world.node('queue', { actor: workQueue({ maxAttempts: Infinity, visibilityTimeout: '500ms' }) });
-  const own = announce === 'outbox' ? { announce } : { announce, queue };
+  const own = announce === 'outbox' ? { publish: announce } : { publish: announce, queue };
   const shop = world.node('shop', { actor: outboxService({ store: orders, maxInFlight: MAX_IN_FLIGHT, ...own }) });
   if (announce === 'outbox') world.node('relay', { actor: outboxRelay({ store: orders, queue, reads }) });
   // Billing is sized to process a tenfold spike of four seconds before the run ends.

@@ -85,7 +85,7 @@ export function cassandraGroup(options: CassandraGroupOptions): CassandraGroup {
     const until = duration - s(1);
     const client = {
       nodes,
-      attempt: ms(250),
+      timeout: ms(250),
       reads: rows,
       writes,
       readLevel,

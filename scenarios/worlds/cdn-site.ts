@@ -117,7 +117,7 @@ export function cdnSite(options: CdnSiteOptions): CdnSite {
   const origin = webOrigin({ target, headers, serviceTime: service, versioned, timeout: ms(300), ...purgeOptions });
   for (const ref of origins) world.node(ref, { actor: origin, cpu: { servers: 4 } });
   const synced = purges === 'synced' ? { purges: { log: origins[0] as NodeRef<WebOriginProtocol>, trust: TRUST } } : {};
-  const own = { capacity: CAPACITY, policy: lru(), deadline: EDGE_TIMEOUT, ...synced, ...options.edge };
+  const own = { capacity: CAPACITY, policy: lru(), timeout: EDGE_TIMEOUT, ...synced, ...options.edge };
   const shield = (): NodeRef<CdnCacheProtocol> =>
     world.node('shield', { actor: cdnCache({ ...own, upstreams: origins, role: 'shield' }) });
   const upstreams = options.shield === true ? [shield()] : origins;

@@ -38,7 +38,7 @@ const RETRY = fullJitter({ attempts: 8, base: ms(50), cap: ms(500) });
 export function chatGroup({ world, duration, rate, ...own }: ChatGroupOptions): Chat {
   const built = chat(world, { users: USERS, followed: { club: MEMBERS.club }, ...own });
   const names = Object.keys(MEMBERS) as (keyof typeof MEMBERS)[];
-  const commands = { target: built.chats, deadline: ms(300), retry: RETRY };
+  const commands = { target: built.chats, timeout: ms(300), retry: RETRY };
   world.node('founder', {
     actor: client<CommandProtocol<ChatCommand>>({
       ...commands,

@@ -43,7 +43,7 @@ export function dependentService({
     'database',
     serverNode({ role: 'database', servers: 2, serviceTime: exponential({ mean: ms(8) }), ...shedding }),
   );
-  const calls = [{ target: database, deadline: TIMEOUT }];
+  const calls = [{ target: database, timeout: TIMEOUT }];
   const service = world.node(
     'service',
     serverNode({ role: 'service', servers: 4, serviceTime: ms(1), calls, ...shedding }),

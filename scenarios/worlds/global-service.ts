@@ -113,7 +113,7 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
     actor: nameServer({ zone: { shop: { records, routing, ttl } }, ...(failBack && { failBack }) }),
   });
   if (drained !== undefined) world.node('operator', { actor: drainer(names, REGIONS[0] as string, drained) });
-  const checking = { targets: sites, tells: [names], interval: ms(200), timeout: ms(150), ...(up && { up }) };
+  const checking = { targets: sites, notify: [names], interval: ms(200), timeout: ms(150), ...(up && { up }) };
   const checkers = world.refs<Record<never, never>>('k', options.checkers ?? 3);
   for (const ref of checkers) world.node(ref, { actor: healthChecker(checking) });
   for (const [i, region] of REGIONS.entries()) {

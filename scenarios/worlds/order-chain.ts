@@ -25,11 +25,11 @@ const CLIENTS = 3;
 
 export function orderChain({ world, duration, rate, deadlines }: OrderChainOptions): OrderChain {
   const nodes = serviceGraph(world, {
-    interface: { servers: 4, service: ms(1), calls: [{ to: 'orders', deadline: s(2) }] },
-    orders: { servers: 4, service: ms(2), calls: [{ to: 'database', deadline: s(2) }] },
+    interface: { servers: 4, serviceTime: ms(1), calls: [{ to: 'orders', timeout: s(2) }] },
+    orders: { servers: 4, serviceTime: ms(2), calls: [{ to: 'database', timeout: s(2) }] },
     database: {
       servers: 2,
-      service: exponential({ mean: ms(10) }),
+      serviceTime: exponential({ mean: ms(10) }),
       ...(deadlines ? { discipline: lastComeFirstServed() } : {}),
     },
   });

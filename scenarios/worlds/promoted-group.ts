@@ -43,7 +43,7 @@ export interface PromotedGroup {
   readonly operator: NodeRef;
 }
 
-export interface PromotedGroupOptions extends Pick<FailoverOperatorOptions, 'choose' | 'answers'> {
+export interface PromotedGroupOptions extends Pick<FailoverOperatorOptions, 'choose' | 'minResponses'> {
   readonly world: WorldBuilder;
   readonly replication: ReplicationMode;
   /** What happens to the writes that only the old primary has. */

@@ -32,12 +32,12 @@ export function shopGraph({ world, duration, rate, reviews }: ShopOptions): Shop
     shop: {
       servers: 4,
       threads: THREADS,
-      service: ms(1),
+      serviceTime: ms(1),
       calls: ['catalogue', { ...reviews, to: 'reviews', share: 0.5 }],
     },
-    catalogue: { servers: 4, threads: THREADS, service: exponential({ mean: ms(4) }) },
-    reviews: { servers: 4, threads: THREADS, service: ms(2), calls: [{ to: 'ratings', deadline: s(10) }] },
-    ratings: { servers: 4, threads: 8, service: exponential({ mean: ms(10) }) },
+    catalogue: { servers: 4, threads: THREADS, serviceTime: exponential({ mean: ms(4) }) },
+    reviews: { servers: 4, threads: THREADS, serviceTime: ms(2), calls: [{ to: 'ratings', timeout: s(10) }] },
+    ratings: { servers: 4, threads: 8, serviceTime: exponential({ mean: ms(10) }) },
   });
   const shop = nodes.shop[0] as NodeRef<ServiceProtocol>;
   const ratings = nodes.ratings[0] as NodeRef<ServiceProtocol>;

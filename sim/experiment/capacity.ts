@@ -5,7 +5,7 @@
  */
 import { CHECK_METRIC } from '../metrics/check-metric.ts';
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
-import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hasOpenParams } from '../run/params.ts';
 import type { RunResult } from '../run/result.ts';
@@ -18,7 +18,7 @@ import { Saturation } from './saturation.ts';
 import { replicate, type ConfigurationOptions, type Replicated, type ReplicationOptions } from './replications.ts';
 
 /** The options of `capacity`. */
-export interface CapacityOptions extends Omit<ReplicationOptions, 'metrics' | 'figures'> {
+export interface CapacityOptions extends Omit<ReplicationOptions, 'metrics'> {
   /**
    * The name of the parameter that sets the load: a `count`, a `number`, or a rate, count or duration in a YAML design.
    */
@@ -59,7 +59,6 @@ const CAPACITY_OPTIONS: OptionFields<CapacityOptions> = {
   faults: true,
   warmUp: true,
   timeSeries: true,
-  course: renamedTo('timeSeries'),
   load: 'the name of a parameter',
   from: true,
   to: true,
@@ -96,8 +95,8 @@ export interface Capacity {
  * returns the result.
  * @throws ConfigError if an option is invalid.
  */
-export function* capacity(scenario: Scenario, given: CapacityOptions): Generator<Probe, Capacity, void> {
-  const options = checkOptions(given, CAPACITY_OPTIONS, 'capacity');
+export function* capacity(scenario: Scenario, options: CapacityOptions): Generator<Probe, Capacity, void> {
+  checkOptions(options, CAPACITY_OPTIONS, 'capacity');
   const { objectives, precision = 0.02, maxReplications } = options;
   const axis = loadAxis(scenario, options);
   if (objectives.length === 0) throw new ConfigError('objectives', objectives, 'at least one objective');

@@ -48,8 +48,8 @@ export interface Comparison {
  * @throws ConfigError if there are fewer than two replications, or if an option, a parameter or a metric name is
  * invalid.
  */
-export function compareDesigns(first: Design, second: Design, given: ReplicationOptions): Comparison {
-  const options = checkOptions(given, REPLICATION_OPTIONS, 'compareDesigns');
+export function compareDesigns(first: Design, second: Design, options: ReplicationOptions): Comparison {
+  checkOptions(options, REPLICATION_OPTIONS, 'compareDesigns');
   checkOptions(first, DESIGN, 'compareDesigns: first');
   checkOptions(second, DESIGN, 'compareDesigns: second');
   const { replications = 5 } = options;

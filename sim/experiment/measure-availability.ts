@@ -10,7 +10,7 @@
  * included, because they are negligible next to an outage of an hour.
  */
 import { pow } from '../base/maths.ts';
-import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
 import { s, type Micros } from '../base/time.ts';
 import { trafficSpike } from '../faults/index.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
@@ -52,8 +52,6 @@ export interface MeasureAvailabilityOptions {
    * @defaultValue `5`
    */
   readonly spikeFactor?: number;
-  /** @deprecated Use `spikeFactor`. */
-  readonly crowd?: number;
   /**
    * The seed of every run.
    * @defaultValue The scenario's seed.
@@ -75,7 +73,6 @@ const OPTIONS: OptionFields<MeasureAvailabilityOptions> = {
   machines: 'a list of components with their machines',
   sites: 'a list of data centres',
   spikeFactor: true,
-  crowd: renamedTo('spikeFactor'),
   seed: true,
   params: true,
   counters: true,
@@ -127,8 +124,8 @@ const WARM_UP = s(1);
  * are ignored.
  * @throws ConfigError if an option is invalid.
  */
-export function measureAvailability(scenario: Scenario, given: MeasureAvailabilityOptions): AvailabilityResult {
-  const options = checkOptions(given, OPTIONS, 'measureAvailability');
+export function measureAvailability(scenario: Scenario, options: MeasureAvailabilityOptions): AvailabilityResult {
+  checkOptions(options, OPTIONS, 'measureAvailability');
   const { machines, sites, spikeFactor = 5, seed = scenario.seed, params = {}, counters = [] } = options;
   const own = new Set(machines.flatMap(({ nodes }) => nodes));
   // Components that send requests themselves, such as workers, are not users.

@@ -5,7 +5,7 @@
  */
 import { wordList } from '../base/word-list.ts';
 import { wholeNumber } from '../base/numbers.ts';
-import { renamedTo, type OptionFields } from '../base/options.ts';
+import { type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { durationText, parseDuration, type Duration } from '../base/time.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
@@ -34,8 +34,6 @@ export interface ReplicationOptions {
    * @defaultValue Goodput, success rate and latency of the clients' requests.
    */
   readonly metrics?: readonly string[];
-  /** @deprecated Use `metrics`. */
-  readonly figures?: readonly string[];
   /**
    * The faults to inject.
    * @defaultValue The scenario's own faults.
@@ -51,19 +49,15 @@ export interface ReplicationOptions {
    * @defaultValue `false`
    */
   readonly timeSeries?: boolean;
-  /** @deprecated Use `timeSeries`. */
-  readonly course?: boolean;
 }
 
 export const REPLICATION_OPTIONS: OptionFields<ReplicationOptions> = {
   seed: 'a string that seeds all randomness',
   replications: true,
   metrics: true,
-  figures: renamedTo('metrics'),
   faults: true,
   warmUp: true,
   timeSeries: true,
-  course: renamedTo('timeSeries'),
 };
 
 /** The number of runs with each status. A run without checks counts as undecided. */

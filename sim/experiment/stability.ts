@@ -61,9 +61,9 @@ type Outcome = Aftermath | { readonly status: 'overloaded' };
  */
 export function* stabilitySweep(
   scenario: Scenario,
-  given: SweepOptions,
+  options: SweepOptions,
 ): Generator<SweepPoint, StabilityMap | undefined, void> {
-  const options = checkOptions(given, SWEEP_OPTIONS, 'stabilitySweep');
+  checkOptions(options, SWEEP_OPTIONS, 'stabilitySweep');
   const points = sweepPoints(scenario, options);
   const faultParams = faultParamsOf(scenario, options, points);
   const known = new KnownMetrics();

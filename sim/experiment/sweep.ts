@@ -40,8 +40,8 @@ const MAX_POINTS = 10_000;
  * Runs a scenario for every combination of parameter values, and yields the results one by one.
  * @throws ConfigError before the first run if any combination is invalid.
  */
-export function* sweep(scenario: Scenario, given: SweepOptions): Generator<SweepPoint, void, void> {
-  const options = checkOptions(given, SWEEP_OPTIONS, 'sweep');
+export function* sweep(scenario: Scenario, options: SweepOptions): Generator<SweepPoint, void, void> {
+  checkOptions(options, SWEEP_OPTIONS, 'sweep');
   const known = new KnownMetrics();
   for (const at of sweepPoints(scenario, options))
     yield { ...replicate(scenario, { ...options.params, ...at }, options, { known }), at };

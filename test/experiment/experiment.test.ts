@@ -134,12 +134,11 @@ describe('a sweep', () => {
     expect(point?.answers).toEqual({ held: 0, violated: 0, undecided: 2 });
   });
 
-  test('accepts the deprecated option names figures and course', () => {
-    const common = { seed: 's', grid: {}, replications: 1 };
-    const current = [...sweep(toyScenario, { ...common, metrics: ['ok'], timeSeries: true })];
-    expect(Object.keys(current[0]?.figures ?? {})).toEqual(['ok']);
-    expect(current[0]?.course).toBeDefined();
-    expect([...sweep(toyScenario, { ...common, figures: ['ok'], course: true })]).toEqual(current);
+  test('reports the chosen metrics, and their time series', () => {
+    const options = { seed: 's', grid: {}, replications: 1, metrics: ['ok'], timeSeries: true };
+    const [point] = [...sweep(toyScenario, options)];
+    expect(Object.keys(point?.figures ?? {})).toEqual(['ok']);
+    expect(point?.course).toBeDefined();
   });
 
   test.each([

@@ -80,7 +80,7 @@ describe('the 95 % interval of a mean latency', () => {
 
   test('is what a sweep reports, overall and for a client, around the unchanged mean', () => {
     const figures = ['latency.mean', 'c/latency.mean', 'goodput'];
-    const options = { seed: 'a', figures, grid: { load: [0.9] }, params: { lasts: '30s' } };
+    const options = { seed: 'a', metrics: figures, grid: { load: [0.9] }, params: { lasts: '30s' } };
     const [place] = [...sweep(queue, options)] as [SweepPoint];
     const plain = (name: string) => estimate(place.runs[name] ?? []);
     expect(place.figures['goodput']).toEqual(plain('goodput'));

@@ -45,7 +45,7 @@ export interface Coverage {
 
 export function coverageOf({ load, lasts, replications }: Experiment, sweeps: number): Coverage {
   const truth = SERVICE_TIME / (1 - load);
-  const options = { replications, figures: ['latency.mean'], grid: { load: [load] }, params: { lasts } };
+  const options = { replications, metrics: ['latency.mean'], grid: { load: [load] }, params: { lasts } };
   const results = Array.from({ length: sweeps }, (_, k) => {
     const [{ figures, runs, narrow }] = [...sweep(queue, { ...options, seed: `coverage-${k}` })] as [SweepPoint];
     const { mean, halfWidth: student } = estimate(runs['latency.mean'] ?? []);

@@ -41,7 +41,12 @@ const FRONTS = {
       models.trafficSplit({ sides: { a: target, b: target }, weights: { a: 1, b: 1 }, timeout: deadline }),
     ),
   'a server that gets another version': (place, target) => {
-    const own = { versions: { v1: {}, v2: {} }, version: 'v1', startUp: ms(100), calls: [{ target, deadline }] };
+    const own = {
+      versions: { v1: {}, v2: {} },
+      version: 'v1',
+      startUp: ms(100),
+      calls: [{ target, timeout: deadline }],
+    };
     const server = place('versioned', models.versionedServer(own));
     place('release', models.rollout({ servers: [server], from: 'v1', to: 'v2', at: s(2) }));
     return server;
@@ -76,7 +81,7 @@ const BACKS = {
   },
   'a chat'(world) {
     const { chats, uploads, devices } = models.chat(world, { users: { ann: 0, bob: 1 } });
-    const payload = { stream: '1', operation: 'open', command: { does: 'open', members: ['ann', 'bob'] } };
+    const payload = { stream: '1', operation: 'open', command: { sideEffects: 'open', members: ['ann', 'bob'] } };
     const workload = models.openLoop({ gap: '1ms', operations: 1 });
     const host = models.client({ target: chats, workload, operation: () => ({ message: 'command', payload }) });
     world.node('host', { actor: host });
@@ -88,7 +93,7 @@ const answered = (world, what) => world.history.operations.filter(({ f, outcome 
 
 const OPERATIONS = 20;
 
-function played(fronts, back, asked = { does: true }) {
+function played(fronts, back, asked = { sideEffects: true }) {
   const world = new World({ seed: 'pairs' });
   const built = back(world);
   const target = fronts.reduceRight(

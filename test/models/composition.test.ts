@@ -390,7 +390,7 @@ test.each(Object.entries(BACKS))(
     world.links({ latency: constant(ms(1)), loss: 0.05 });
     const { node, effects } = back(world);
     const kept = world.node('cache', { actor: cacheServer({ capacity: 10, policy: lru() }) });
-    const calls = [{ target: node as NodeRef, deadline: ms(300), cached: { tier: singleCache(kept) } }];
+    const calls = [{ target: node as NodeRef, timeout: ms(300), cached: { tier: singleCache(kept) } }];
     const backends = ['s1', 's2'].map((name) => world.node(name, serverNode({ calls })));
     const balancer = loadBalancer<ComponentProtocol, object>({
       backends,

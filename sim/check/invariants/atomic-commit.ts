@@ -13,7 +13,7 @@
  * The cost per event is linear in the number of transactions that the view returns, so a view may return only those
  * that changed.
  */
-import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
+import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
@@ -60,8 +60,6 @@ export interface AtomicCommitOptions<S> extends InvariantOptions {
    * @defaultValue No limit.
    */
   readonly maxWait?: Duration;
-  /** @deprecated Use `maxWait`. */
-  readonly waitsAtMost?: Duration;
   /**
    * Whether a participant may block while its coordinator is down. Use true for two-phase commit and false for
    * three-phase commit.
@@ -80,7 +78,6 @@ const ATOMIC_COMMIT_OPTIONS: OptionFields<AtomicCommitOptions<never>> = {
   ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   maxWait: true,
-  waitsAtMost: renamedTo('maxWait'),
   mayBlock: true,
   presumedAbort: true,
 };
@@ -95,8 +92,8 @@ const WAITS = 'no participant blocks indefinitely';
  * Checks the invariants of two-phase or three-phase commit: agreement, unanimity, final decisions and bounded blocking.
  * Returns one check per invariant.
  */
-export function atomicCommitInvariants<S>(given: AtomicCommitOptions<S>): readonly Check[] {
-  const options = checkOptions(given, ATOMIC_COMMIT_OPTIONS, 'atomicCommitInvariants');
+export function atomicCommitInvariants<S>(options: AtomicCommitOptions<S>): readonly Check[] {
+  checkOptions(options, ATOMIC_COMMIT_OPTIONS, 'atomicCommitInvariants');
   const { maxWait, mayBlock = true } = options;
   const bound = maxWait === undefined ? undefined : parseDuration(maxWait, 'atomicCommitInvariants.maxWait');
   const decided = ({ decided: count }: CommitReading<S>): string => `${plural(count, 'transaction')} decided`;

@@ -6,7 +6,7 @@
  *
  * The cost per event is linear in the number of partitions that the member owns.
  */
-import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
+import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import type { Check, NodeView } from '../core/check.ts';
 import {
@@ -42,15 +42,12 @@ export interface ConsumerGroupOptions<S> extends InvariantOptions {
    * @defaultValue `false`
    */
   readonly lateConfirmations?: boolean;
-  /** @deprecated Use `lateConfirmations`. */
-  readonly lateNews?: boolean;
 }
 
 const CONSUMER_GROUP_OPTIONS: OptionFields<ConsumerGroupOptions<never>> = {
   ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   lateConfirmations: true,
-  lateNews: renamedTo('lateConfirmations'),
 };
 
 const OWNER = 'one owner per partition and generation';
@@ -61,8 +58,8 @@ const FORWARD = 'committed offsets never go back';
  * Checks the invariants of a Kafka-style consumer group: exclusive partition ownership and safe offset commits. Returns
  * one check per invariant.
  */
-export function consumerGroupInvariants<S>(given: ConsumerGroupOptions<S>): readonly Check[] {
-  const options = checkOptions(given, CONSUMER_GROUP_OPTIONS, 'consumerGroupInvariants');
+export function consumerGroupInvariants<S>(options: ConsumerGroupOptions<S>): readonly Check[] {
+  checkOptions(options, CONSUMER_GROUP_OPTIONS, 'consumerGroupInvariants');
   const commits = ({ commits: count }: GroupReading<S>): string => plural(count, 'commit');
   return sharedChecks<GroupReading<S>>({
     ...options,

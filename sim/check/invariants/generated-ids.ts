@@ -9,7 +9,7 @@
  */
 import { clientText } from '../../history/client-groups.ts';
 import { groupBy } from '../../base/collections.ts';
-import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
+import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
@@ -47,8 +47,6 @@ export interface GeneratedIdsOptions {
    * @defaultValue `false`
    */
   readonly monotonicPerNode?: boolean;
-  /** @deprecated Use `monotonicPerNode`. */
-  readonly growsByNode?: boolean;
   /**
    * Decodes an id, to check that its fields are in range and that each generator has its own worker number.
    * @defaultValue Fields are not checked.
@@ -66,7 +64,6 @@ const GENERATED_IDS_OPTIONS: OptionFields<GeneratedIdsOptions> = {
   compare: true,
   sortedWithin: true,
   monotonicPerNode: true,
-  growsByNode: renamedTo('monotonicPerNode'),
   layout: true,
   name: true,
 };
@@ -89,8 +86,8 @@ interface Fault {
  * Checks that generated ids, such as Snowflake ids, are ordered by time, have all fields in range, and come from
  * generators with distinct worker numbers.
  */
-export function generatedIds(given: GeneratedIdsOptions = {}): Check {
-  const options = checkOptions(given, GENERATED_IDS_OPTIONS, 'generatedIds');
+export function generatedIds(options: GeneratedIdsOptions = {}): Check {
+  checkOptions(options, GENERATED_IDS_OPTIONS, 'generatedIds');
   const { f = 'generate', name = 'ids are in order and well-formed', compare = byValue, layout } = options;
   const within =
     options.sortedWithin === undefined ? undefined : parseDuration(options.sortedWithin, 'generatedIds.sortedWithin');

@@ -5,7 +5,7 @@
  * overtaken-message.ts has the definition.
  */
 import { groupBy } from '../../base/collections.ts';
-import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
+import { checkOptions, type OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
 import { messageIdOf as idOf, misnamedPublishes, nameList, requestBehind } from '../core/operation-names.ts';
@@ -18,8 +18,6 @@ export interface MessageOrderOptions {
    * @defaultValue The producer.
    */
   readonly orderingKey?: (publish: Operation) => string | undefined;
-  /** @deprecated Use `orderingKey`. */
-  readonly lane?: (publish: Operation) => string | undefined;
   /**
    * If several subscribers each receive every message, the one to check, identified by the key of its `process`
    * operations.
@@ -37,8 +35,6 @@ export interface MessageOrderOptions {
    * @defaultValue None.
    */
   readonly deadLettered?: (view: RunView) => Iterable<string>;
-  /** @deprecated Use `deadLettered`. */
-  readonly setAside?: (view: RunView) => Iterable<string>;
   /**
    * The title of the check.
    * @defaultValue `'messages of one producer are processed in order'`
@@ -48,11 +44,9 @@ export interface MessageOrderOptions {
 
 const MESSAGE_ORDER_OPTIONS: OptionFields<MessageOrderOptions> = {
   orderingKey: true,
-  lane: renamedTo('orderingKey'),
   subscriber: true,
   published: true,
   deadLettered: true,
-  setAside: renamedTo('deadLettered'),
   name: true,
 };
 
@@ -60,8 +54,8 @@ const MESSAGE_ORDER_OPTIONS: OptionFields<MessageOrderOptions> = {
  * Checks FIFO message order: no message is processed before one that was published earlier in the same ordering group.
  * A job takes effect when it completes, or at any time during the job if another node responded to it.
  */
-export function messageOrder(given: MessageOrderOptions = {}): Check {
-  const options = checkOptions(given, MESSAGE_ORDER_OPTIONS, 'messageOrder');
+export function messageOrder(options: MessageOrderOptions = {}): Check {
+  checkOptions(options, MESSAGE_ORDER_OPTIONS, 'messageOrder');
   const {
     orderingKey = ({ client }) => client,
     subscriber,

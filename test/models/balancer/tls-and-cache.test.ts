@@ -81,7 +81,7 @@ describe('the response cache', () => {
       return key === 'private' ? undefined : key;
     },
     for: '2s',
-    most: 2,
+    maxEntries: 2,
   } as const;
 
   test('serves identical requests from any client for its TTL', () => {
@@ -102,7 +102,7 @@ test.each([
   [{ tls: {} }, 'balancer.tls.clientOf'],
   [{ tls: { clientOf: () => '', idle: 0 } }, 'balancer.tls.idle'],
   [{ cached: { keyOf: 'k' } }, 'balancer.cached.keyOf'],
-  [{ cached: { keyOf: () => '', most: 0 } }, 'balancer.cached.maxEntries'],
+  [{ cached: { keyOf: () => '', maxEntries: 0 } }, 'balancer.cached.maxEntries'],
 ])('%j is rejected with the field name', (options, field) => {
   expect(() => asked(options as never, [])).toThrow(field);
 });

@@ -319,7 +319,7 @@ describe('near caches', () => {
     world.links({ latency: constant(ms(1)) });
     const near = world.refs<NearCacheProtocol>('n', 2);
     const store = world.node<never, KvProtocol>('store', { actor: kvStore({ fsync: 'never' }) as never });
-    const feed = { subscribers: near, ...(remembers === undefined ? {} : { remembers }) };
+    const feed = { subscribers: near, ...(remembers === undefined ? {} : { retain: remembers }) };
     const remote = world.node<never, CacheProtocol>('shared', {
       actor: cache({ store, capacity: 10, policy: lru(), feed, ...rest }) as never,
     });

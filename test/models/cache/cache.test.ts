@@ -26,7 +26,7 @@ const bench = (
 ) => {
   const world = new World({ seed: 'cache' });
   world.links({ latency: { kind: 'constant', value: 1_000 } });
-  const service = loadMs === 0 ? {} : { service: constant(ms(loadMs)) };
+  const service = loadMs === 0 ? {} : { serviceTime: constant(ms(loadMs)) };
   const store = world.node('store', { actor: kvStore({ fsync: 'never', ...service }), cpu: { servers: 100 } });
   const front = world.node('cache', { actor: cache({ store, capacity: 10, policy: lru(), ...options }) });
   world.node('app', { actor: runner((ctx, log) => body(front, ctx, log)) });

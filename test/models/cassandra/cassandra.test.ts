@@ -359,7 +359,7 @@ test.each([
   [{ readLevel: 'ANY' }, 'a level for reads: ANY is for writes'],
   [{ writeLevel: 'LOCAL' }, 'rowClient.writeLevel: got "LOCAL", expected one of ONE, TWO'],
   [{ timestamps: 'server' }, 'rowClient.timestamps: got "server", expected one of client, coordinator'],
-  [{ attempt: 0 }, 'rowClient.timeout: got 0, expected a duration above 0'],
+  [{ timeout: 0 }, 'rowClient.timeout: got 0, expected a duration above 0'],
 ])('a client rejects %j', (options, message) => {
   const right = { nodes: [{ id: 'n1', index: 0 }], reads: ['x'], readLevel: 'ONE', writeLevel: 'EACH_QUORUM' } as const;
   expect(() => rowClient(right)).not.toThrow();

@@ -111,10 +111,3 @@ test.each([{ statuses: 200 }, { heuristic: { share: 1 } }, { setCookie: 'drop' }
   '%j is rejected',
   (options) => expect(() => played([], options as never)).toThrow(`cdnCache.${Object.keys(options)[0]}`),
 );
-
-test('a deprecated option name and a preset override each other in the order in which they are spread', () => {
-  const steps = [response({ 'cache-control': 'max-age=60, no-store' }), {}];
-  const old = { overlooks: [] };
-  expect(reachesOrigin(steps, { ...old, ...cdnProducts.fastly })).toBe(false);
-  expect(reachesOrigin(steps, { ...cdnProducts.fastly, ...old })).toBe(true);
-});

@@ -240,7 +240,7 @@ describe('the store', () => {
     ['members', { members: ['n9'] }],
     ['members', { members: ['n1', 'n1'] }],
     ['ranges', { ranges: 1.5 }],
-    ['attempt', { attempt: 0 }],
+    ['timeout', { timeout: 0 }],
     ['treeDepth', { treeDepth: 21 }],
   ])('rejects an invalid %s', (_field, options) => {
     const nodes = ['n1', 'n2', 'n3'].map((id, index) => ({ id, index }));
@@ -271,7 +271,7 @@ describe('the store', () => {
   });
 
   test('a shopper rejects a timeout of zero', () => {
-    const options = { nodes: [{ id: 'n1', index: 0 }], carts: ['c'], attempt: 0 };
+    const options = { nodes: [{ id: 'n1', index: 0 }], carts: ['c'], timeout: 0 };
     expect(() => shopper(options)).toThrow('shopper.timeout: got 0, expected a duration above 0');
   });
 });

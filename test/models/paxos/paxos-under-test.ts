@@ -17,7 +17,7 @@ export interface PaxosShape {
 }
 
 /** All limits are small, so that compaction, snapshot transfer and split messages happen often. */
-const TIGHT = { snapshotEvery: 6, keepSlots: 0, batch: 2, mostSessions: 3 } as const;
+const TIGHT = { snapshotEvery: 6, keepSlots: 0, batch: 2, maxSessions: 3 } as const;
 
 export const PAXOS_SHAPES: readonly PaxosShape[] = [
   { name: 'five servers', nodes: 5, options: {} },

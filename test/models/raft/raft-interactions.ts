@@ -90,7 +90,7 @@ class Group {
       ...number('chunk', 'chunk'),
       ...number('batch', 'batch'),
       ...number('window', 'window'),
-      ...number('sessions', 'mostSessions'),
+      ...number('sessions', 'maxSessions'),
     };
   }
 
@@ -257,7 +257,7 @@ class Group {
     options: Readonly<Record<string, string>>,
     ctx: Context<object>,
   ): Flow {
-    const deadline = { deadline: '50ms' };
+    const deadline = { timeout: '50ms' };
     try {
       if (name === 'open') {
         const { session } = yield* ctx.call(to, 'open', {}, deadline);

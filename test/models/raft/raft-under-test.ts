@@ -22,7 +22,7 @@ export interface Shape {
 }
 
 /** All limits are small, so that compaction, full windows and lost snapshot chunks happen often. */
-const TIGHT = { snapshotEvery: 8, keepEntries: 2, chunk: 50, batch: 2, window: 2, mostSessions: 3 } as const;
+const TIGHT = { snapshotEvery: 8, keepEntries: 2, chunk: 50, batch: 2, window: 2, maxSessions: 3 } as const;
 
 export const SHAPES: readonly Shape[] = [
   { name: 'five servers', nodes: 5, options: {} },

@@ -74,7 +74,7 @@ test('[I1a] a receipt is cumulative and is sent again after a restart', () => {
 });
 
 test('a slow device is disconnected without affecting the others', () => {
-  const slow = { service: constant(s(1)) };
+  const slow = { serviceTime: constant(s(1)) };
   const live = liveWorld({ rate: 20, gateway: { buffer: 10 }, device: slow });
   drive(live.world, s(20));
   expect(live.count('g1', 'slow') + live.count('g2', 'slow')).toBeGreaterThan(0);

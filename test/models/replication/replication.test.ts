@@ -346,7 +346,7 @@ describe('primary-replica', () => {
   });
 
   test.each([
-    [{ attempt: 0 }, 'primaryStore.timeout: got 0, expected a duration above 0'],
+    [{ timeout: 0 }, 'primaryStore.timeout: got 0, expected a duration above 0'],
     [{ pause: '0s' }, 'primaryStore.pause: got "0s", expected a duration above 0'],
     [{ nodes: [] }, 'primaryStore.nodes: got [], expected at least one node'],
   ])('its store rejects %j', (options, message) => {

@@ -123,7 +123,7 @@ describe.each(table)('%s', (_name, make) => {
             const service = exponential({ mean: ms(6 * servers) });
             const options = {
               servers,
-              service,
+              serviceTime: service,
               discipline: make(),
               queue: 20,
               maxWait: exponential({ mean: ms(200) }),

@@ -90,7 +90,7 @@ const seldomWritten =
     const servers: readonly NodeRef<SessionServerProtocol>[] = world.refs('n', 3);
     for (const server of servers) world.node(server, { actor: sessionServer({ servers }) });
     const [writer, ...readers] = world.refs<Record<never, never>>('c', 4);
-    const common = { servers, promises, keys: ['x'], until: s(2) };
+    const common = { servers, guarantees: promises, keys: ['x'], until: s(2) };
     const pace = (reads: number, mean: number) => ({ reads, think: { kind: 'exponential', mean: ms(mean) } as const });
     const actor = sessionClient({ ...common, writeAt: servers.slice(0, 1), ...pace(0.3, 250) });
     if (writer !== undefined) world.node<SessionClientState, Record<never, never>>(writer, { actor });

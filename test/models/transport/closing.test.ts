@@ -111,7 +111,7 @@ test('moves a connection in TIME-WAIT out of the active streams', () => {
 });
 
 describe('a slow receiver', () => {
-  const slow = { says: 0, reads: ms(200), stream: { holds: 4 } } as const;
+  const slow = { says: 0, reads: ms(200), stream: { receiveBuffer: 4 } } as const;
 
   test('never exceeds its receive buffer and loses nothing', () => {
     fc.assert(

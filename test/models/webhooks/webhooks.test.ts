@@ -69,7 +69,7 @@ test('with ordered, the events of one key arrive in order', () => {
   const { shop, asked } = delivered({
     sender: { ordered: true },
     faults: [away(1, 1)],
-    receiver: { service: constant(ms(5)) },
+    receiver: { serviceTime: constant(ms(5)) },
   });
   for (const key of ['k1', 'k2']) {
     const mine = asked.filter(([about]) => about === key).map(([, id]) => id);
