@@ -12,9 +12,6 @@
  * without a key, or a key without a charge. A key that is reused for a different payment is rejected. A retry that
  * arrives during the first write waits for that write. Keys expire after `keepFor`, so a later retry pays twice. After
  * a failed sync, the server rejects all requests until a restart reloads the state from disk (see sync-or-stop.ts).
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,

@@ -6,9 +6,6 @@
  *
  * Compaction alternates between two files. It copies the dirty keys to the other file and appends a marker with their
  * count, which commits the copy. The old file is deleted once the new one is durable.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { assert, type Context, type DiskView, type Flow } from '../../sim/index.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';

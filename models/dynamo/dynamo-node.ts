@@ -13,9 +13,6 @@
  * ring membership (membership.ts, resizing.ts), storage (commit-log.ts, sorted-cells.ts).
  *
  * Simplifications: every value fits in one message, and old membership entries are never removed.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   CallError,

@@ -9,9 +9,6 @@
  * number, and learns where that range ended, so that its IDs keep increasing.
  * Twitter kept the numbers in ZooKeeper. Percolator's timestamp oracle reserves ranges in the same way (Peng and Dabek,
  * OSDI 2010, §2.3).
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   ConfigError,

@@ -10,9 +10,6 @@
  *
  * A generator cannot verify that a fixed `machine` number is unique: if two generators share one, IDs repeat. Leasing
  * prevents this too. In return, a generator that has used up its range issues no IDs while the registry is down.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   CallError,

@@ -7,9 +7,6 @@
  * A number is durable before it is returned, so a crash never causes a duplicate. One write reserves `block` numbers,
  * and a crash skips the rest of the block. Numbers from one server increase; numbers from different servers are only
  * roughly ordered.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,

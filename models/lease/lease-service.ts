@@ -11,9 +11,6 @@
  * OSDI 2006, §2.4. A restarted service does not know which leases it granted, so it waits for one full term before
  * granting another. Simplifications: there is one lock and one service node. A replicated service keeps the same state
  * in a replicated log.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,

@@ -8,9 +8,6 @@
  * number) must increase. An earlier access that arrives late is rejected. A duplicate of the latest access is executed
  * once and answered twice, like a duplicate request in Raft (§8). Without fencing, the resource executes every request,
  * including duplicates.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { checkOptions, defineModel, reject, type Actor, type Context, type OptionFields } from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';

@@ -1,9 +1,6 @@
 /**
  * The state of the controller: brokers, partitions, and the durable part of the metadata, which is the only part that
  * it publishes.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { byName, copyOf, type Context, type DiskView } from '../../sim/index.ts';
 import { recoverLog } from '../base/recover-log.ts';

@@ -1,9 +1,4 @@
-/**
- * The in-memory and on-disk state of a group coordinator.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
- */
+/** The in-memory and on-disk state of a group coordinator. */
 import { byName, type Context, type DiskView } from '../../sim/index.ts';
 import { recoverLog } from '../base/recover-log.ts';
 import type { TransactionName, TransactionOutcome } from './partition-transactions.ts';

@@ -5,9 +5,6 @@
  * one at its offset if it chains onto the previous record's epoch, and skips it otherwise. Any subset of unsynced
  * writes that survives a crash therefore gives a valid log. Records that were truncated but not replaced can reappear
  * after a restart. They were never acknowledged, and are truncated again in the next epoch.
- *
- * This layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `LogFile`
- * (storage/log-file.ts).
  */
 import type { DiskView } from '../../sim/index.ts';
 import { recoverLog } from '../base/recover-log.ts';

@@ -1,9 +1,6 @@
 /**
  * The storage of a multi-primary node: applies local edits and remote state, logs them, and recovers them after a
  * crash.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { copyOf, type Context, type DiskView, byName } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';

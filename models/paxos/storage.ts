@@ -18,9 +18,6 @@
  * them, the acceptor silently forgets them. The same limit applies to models/raft.
  *
  * Snapshots alternate between two files. The journal files that a snapshot replaces are deleted once it is durable.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import type { DiskView, Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';

@@ -5,9 +5,6 @@
  * consumers process the same message, only the first takes effect, and the others learn which one that was. This makes
  * the consumers idempotent as a group, across crashes and redeliveries, which local deduplication cannot do. Without
  * `once`, every request takes effect.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { defineModel, reject, type Actor, type Context, type Flow, byName } from '../../sim/internal.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';

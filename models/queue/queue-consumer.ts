@@ -5,9 +5,6 @@
  * can happen twice. An idempotent consumer writes the message id to its own disk together with the effect, and skips
  * ids that it finds there. That record is local, so two consumers can still both process a message that was redelivered
  * while the first was slow. A shared `effectStore` prevents this.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   CallError,

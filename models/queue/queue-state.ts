@@ -1,9 +1,4 @@
-/**
- * The state of a work queue: its messages and its on-disk journal.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
- */
+/** The state of a work queue: its messages and its on-disk journal. */
 import { partitionPoint } from '../../sim/base/binary-search.ts';
 import { byName, type Context, type DiskView } from '../../sim/index.ts';
 import { recoverLog } from '../base/recover-log.ts';

@@ -16,9 +16,6 @@
  * corruption of the very last entries is indistinguishable from a torn write.
  *
  * Snapshots alternate between two files. The log that a snapshot replaces is deleted once it is durable.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import type { DiskView, Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';

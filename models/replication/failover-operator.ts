@@ -18,9 +18,6 @@
  * a failover only if enough nodes respond to finish it. For a synchronous group it stores the in-sync members on its
  * disk and promotes only one of them (in-sync-members.ts). A primary that restarts before a failover is due resumes in
  * a new term, as under Patroni, unless a replica has entries that it lost in the crash.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   ConfigError,

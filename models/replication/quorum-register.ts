@@ -4,9 +4,6 @@
  * For each key it keeps the value with the highest stamp, and acknowledges a `store` once that is on disk. Stamps alone
  * determine the order, so there is no leader and no clock, and any number of clients may write. `store` is idempotent
  * and commutative, so loss, duplication, reordering and retries are harmless.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   ConfigError,

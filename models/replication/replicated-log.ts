@@ -1,9 +1,6 @@
 /**
  * Operations on the replicated log: appending, matching, truncating and applying. The rules are Raft's (Ongaro and
  * Ousterhout, 2014, §5.3).
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { byName } from '../../sim/index.ts';
 import { change } from './apply-change.ts';

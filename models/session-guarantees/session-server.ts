@@ -10,9 +10,6 @@
  * Each request carries a version vector of the writes that its session needs, and a server that lacks any of them
  * rejects it. If the only server with those writes is unreachable, the session blocks. Any store without coordination
  * pays this price for session guarantees.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,

@@ -7,9 +7,6 @@
  * one move or split runs at a time.
  *
  * The service is a single node. While it is down, routers use their cached maps and no shard moves.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   ConfigError,

@@ -1,9 +1,4 @@
-/**
- * The state of a shard server, and how it is rebuilt from the log.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
- */
+/** The state of a shard server, and how it is rebuilt from the log. */
 import { copyOf, type Context, type DiskView, byName } from '../../sim/index.ts';
 import type { Entries, Entry } from './shard-protocol.ts';
 import type { Shard, Sharding } from './sharding.ts';

@@ -9,9 +9,6 @@
  *
  * By default, the first side to ask wins. With `decidesAfter`, it models a human operator, who picks the largest side
  * that has asked within that time.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { checkOptions, defineModel, parsePeriod, reject } from '../../sim/internal.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';

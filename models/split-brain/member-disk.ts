@@ -2,9 +2,6 @@
  * The durable state of a member. The view and attempts are one record in two copies, and the elements are a log. A new
  * view writes all sets as one log record, which takes effect once the view is durable. A crash therefore leaves either
  * the old or the new view, each with its own elements.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { CallError, copyOf, byName, type DiskView, type Flow } from '../../sim/index.ts';
 import { copyToWriteFirst, readTwin, writeTwin, type Copies } from '../storage/twin-record.ts';

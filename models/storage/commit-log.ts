@@ -6,9 +6,6 @@
  * manifest, the SSTables, the remaining segments and the hints.
  *
  * Cells are merged, so any subset of unsynced records that survives a crash gives a valid state.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use a storage
- * engine (engines/lsm.ts) or `LogFile` (log-file.ts).
  */
 import { CallError, copyOf, reject, type DiskView, type Flow, byName } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';

@@ -8,9 +8,7 @@
  * 1970.
  *
  * `Journal`, `transactionalStore`, `eventStore` and the backup models share one single-file log format, whose recovery
- * stops at the first damaged or missing record. `kvStore`, Raft, Paxos, the Dynamo-style store and the other models of
- * release 0.1.0 keep their own frozen layouts, so that stored repros still replay. For segmented logs and recovery
- * modes, see `orrery/models/engines`.
+ * stops at the first damaged or missing record. For segmented logs and recovery modes, see `orrery/models/engines`.
  *
  * @module orrery/models/storage
  */

@@ -16,9 +16,6 @@
  * For generic `ask` requests, the store logs recent idempotency keys together with their writes, so that a late retry
  * cannot overwrite newer data. With `fencing`, it rejects a write whose fencing token is lower than the highest seen
  * for that key.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (journal.ts) or `LogFile` (log-file.ts).
  */
 import {
   CallError,

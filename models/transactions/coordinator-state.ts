@@ -1,9 +1,4 @@
-/**
- * The in-memory and on-disk state of a coordinator of two-phase or three-phase commit.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
- */
+/** The in-memory and on-disk state of a coordinator of two-phase or three-phase commit. */
 import {
   copyOf,
   reject,

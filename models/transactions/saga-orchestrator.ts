@@ -12,9 +12,6 @@
  * there and leave later steps uncompensated. The outcome is durable before the client's response, or recovery could
  * reach a different one. The decision to compensate needs no sync, because the failed step is cancelled first and is
  * rejected if it is retried. With `log: 'none'`, a crash leaves sagas half done and forgotten.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   ConfigError,

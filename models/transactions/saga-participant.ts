@@ -5,9 +5,6 @@
  * effect are durable before the response. A compensation can arrive before its step, whose request may still be in
  * flight. The step is then *cancelled*, and rejected when it arrives. Each step takes one item from a stock, and is
  * rejected if the stock is empty.
- *
- * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
- * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,
