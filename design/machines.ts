@@ -1,6 +1,5 @@
 /** The machines of a design: how many each component has, how available they are, and what they cost. */
 import type { ComponentInstances, Micros } from '../sim/index.ts';
-import { withoutAliases } from './core/stored-design.ts';
 import { repaired } from '../models/estimates/availability.ts';
 import { EMBEDDED } from './components/load-balancer.ts';
 import type { Design, Values } from './core/design.ts';
@@ -26,7 +25,7 @@ export interface ComponentMachines extends ComponentInstances {
 
 /** Returns the machines of every component except client groups, control planes, hosted nodes, embedded load balancers and spare instances. `params` selects variants and overrides fields. */
 export const machinesOf = (design: Design, params: Values = {}): readonly ComponentMachines[] => {
-  const components = expandComponents(withParams(withoutAliases(design), params));
+  const components = expandComponents(withParams(design, params));
   const repairs = monitoredRepairs(components);
   const controlPlanes = new Set(
     [...components.values()].flatMap(({ name, type }) =>

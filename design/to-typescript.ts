@@ -3,7 +3,6 @@
  * those calls. The generated code therefore builds exactly the same world.
  */
 import * as engine from '../sim/index.ts';
-import { withoutAliases } from './core/stored-design.ts';
 import * as designChecks from './checks/index.ts';
 import { durationText, readParams, type NodeRef, type WorldBuilder } from '../sim/index.ts';
 import { buildChecks, expectedViolations, type ExpectedViolations } from './build/checks.ts';
@@ -78,8 +77,7 @@ const keyText = (key: string): string => (/^[A-Za-z_$][\w$]*$/.test(key) ? key :
  * @param params Values for fields of the design. Other fields keep the value in the file, or their first variant.
  * @throws ConfigError if a parameter is unknown or invalid.
  */
-export function designToTypeScript(parsed: Design, params: Values = {}): string {
-  const design = withoutAliases(parsed);
+export function designToTypeScript(design: Design, params: Values = {}): string {
   const values = readParams(paramsOf(design), params);
   // A first pass finds the imported names, so that the second can keep the names of variables distinct from them.
   const draft = new Writer(design, values, []);

@@ -5,18 +5,8 @@ export type { Handover } from '../ledger/handovers.ts';
 export { requestLedger, type RequestLedger, type RequestLedgerOptions } from '../ledger/request-ledger.ts';
 export { completionMeter, completionTime, type CompletionTimeOptions, type JobSource } from './completion-time.ts';
 export { forComponent, type ComponentScope } from './component-verdicts.ts';
-export { withoutClients, withPrecondition, withWritesAsDo } from './composed-checks.ts';
+export { withPrecondition } from './composed-checks.ts';
 export { consumerDelay, consumerLag, type ConsumerDelayOptions, type Subscription } from './consumer-lag.ts';
-export { exceptDeadLetters, withDeadLettersKept } from './dead-letter-checks.ts';
-export {
-  durableWrites,
-  exactlyOnceEffects,
-  noMessageLost,
-  type DeliveryOptions,
-  type DurableWritesOptions,
-  type ExactlyOnceEffectsOptions,
-  type NoMessageLostOptions,
-} from './delivery-checks.ts';
 export type { DelayOptions } from './delay-objective.ts';
 export { freshReads, type FreshReadsOptions, type ReadSource } from './fresh-reads.ts';
 export { ledgerCheck, type LedgerCheckOptions } from './ledger-check.ts';
@@ -25,7 +15,6 @@ export { metricSlo } from './metric-slo.ts';
 export type { RequestRoute } from './read-histories.ts';
 export { queueDelay, requestQueueDelay, type QueueDelayOptions, type RequestQueueDelayOptions } from './queue-delay.ts';
 export { replicationLag, type ReplicationLagOptions } from './replication-lag.ts';
-export { withinScope, type RequestScope } from '../observation/request-scope.ts';
 export { noStaleLockWrites, type StaleLockWritesOptions } from './stale-lock-writes.ts';
 export {
   charges,
@@ -37,7 +26,6 @@ export {
   projectedEvents,
   receivedWebhooks,
   replicatedLog,
-  replicatedWrites,
   soldItems,
   storedEvents,
   storedRows,
@@ -45,7 +33,6 @@ export {
   streamedEvents,
   withUnflushed,
 } from '../observation/state-readers.ts';
-export { withoutUnknownReads } from './unknown-reads.ts';
 export { withWorkRecovery, type WorkRecoveryOptions } from './work-recovery.ts';
 export { queuedMessages } from '../../models/queue/queued-messages.ts';
 export { admittedRate, type AdmittedRateOptions } from './admitted-rate.ts';

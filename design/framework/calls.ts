@@ -204,8 +204,7 @@ const RETRY_RESERVE = 10;
 function budgetOf(call: CallDesign): Pick<ClientOptions<never>, 'budget' | 'retryConcurrency'> {
   const values = valueOf(call, RETRY_BUDGET);
   if (values === undefined) return {};
-  // A design that release 0.3.0 parsed holds only the percentage.
-  const tokens = typeof values === 'number' ? values : (values['tokens'] as number | undefined);
+  const tokens = values['tokens'] as number | undefined;
   if (tokens !== undefined && ![CONCURRENT_RETRIES, MIN_CONCURRENT_RETRIES].some((one) => isSet({ values }, one)))
     return { budget: { share: Math.round(tokens * 1000) / 1000, initial: RETRY_RESERVE, max: RETRY_RESERVE } };
   return {

@@ -21,7 +21,7 @@ export type Handover = {
   /** Set if requests reach the checked component only as a fallback. */
   readonly standby?: true;
 } & (
-  | { readonly by: 'jobs'; readonly forwardsDeadLetters?: true }
+  | { readonly by: 'jobs' }
   | {
       readonly by: 'calls';
       readonly to: readonly (readonly NodeRef[])[];

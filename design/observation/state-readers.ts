@@ -21,20 +21,6 @@ import { sentKeyOf } from '../../models/storage/without-deduplication.ts';
 import type { EventSourceState } from '../../models/streaming/event-source.ts';
 import type { WebhookReceiverState } from '../../models/webhooks/webhook-receiver.ts';
 
-/**
- * Reads the values written by clients that are in the log of the primary with the highest term. Pass one list of replicas per shard.
- * The result is undefined if a shard has no primary.
- */
-export const replicatedWrites =
-  (...groups: readonly (readonly NodeRef[])[]) =>
-  (view: RunView): readonly unknown[] | undefined => {
-    const values = groups.map((nodes) => replicatedLog(nodes)(view)?.map(([, value]) => value));
-    if (values.includes(undefined)) return undefined;
-    // The log also holds the writes of workers, which are left out.
-    const written = new Set(view.operations.filter(({ f }) => f === 'write').map(({ input }) => input));
-    return values.flatMap((some) => some ?? []).filter((value) => written.has(value));
-  };
-
 function primaryAmong(nodes: readonly NodeRef[], view: RunView): ReplicaState | undefined {
   const states = nodes.flatMap((node) => view.state<ReplicaState>(node) ?? []);
   return states.filter(({ role }) => role === 'primary').sort((a, b) => b.term - a.term)[0];

@@ -99,11 +99,11 @@ test('a custom component keeps its code, also if the filled design is saved in a
   const output = join(root, 'other', 'filled.yaml');
   mkdirSync(join(root, 'other'));
   const { code, err } = await attempt(['learn', traces, '--into', own, '-o', output, '--no-replay']);
-  const { uses, parts } = parseDesign(readFileSync(output, 'utf8'), 'filled').design;
-  expect([code, uses, parts[1]?.values]).toEqual([
+  const { uses, components } = parseDesign(readFileSync(output, 'utf8'), 'filled').design;
+  expect([code, uses, components[1]?.values]).toEqual([
     0,
     { mine: '../custom.mjs' },
-    parseDesign(text, 'own').design.parts[1]?.values,
+    parseDesign(text, 'own').design.components[1]?.values,
   ]);
   expect(err).toMatch(/warning: "api"/);
   expect(await attempt(['predict', output, '--slower', 'api=2x'])).toMatchObject({

@@ -161,12 +161,12 @@ describe('every spelling gives the same design', () => {
 
   test.each(['p99.9 <= 250ms', 'p99.9 < 250ms', 'P99.9<=250 ms'])('for `latency: %s`', (target) => {
     const checksOf = (latency: string): unknown =>
-      designIn(`${site()}checks: { latency: ${latency} for users }`).promises;
+      designIn(`${site()}checks: { latency: ${latency} for users }`).checks;
     expect(checksOf(target)).toEqual(checksOf('99.9% within 250ms'));
   });
 
   test.each(['rate: 20 rps', 'rate: 20qps', 'rps: 20', 'qps: 20/s'])('for `%s`', (rate) => {
-    expect(designIn(site().replace('rate: 20/s', rate)).parts).toEqual(designIn(site()).parts);
+    expect(designIn(site().replace('rate: 20/s', rate)).components).toEqual(designIn(site()).components);
   });
 });
 
@@ -242,7 +242,7 @@ describe('an error', () => {
 
 test.each(['service', 'load balancer'])('a custom type named `%s` takes precedence over the built-in one', (name) => {
   const design = designIn(`${site('with: 1').replace('type: server', `type: ${name}`)}uses: { ${name}: ./own.ts }`);
-  expect(design.parts[1]).toMatchObject({ is: name, values: { with: 1 } });
+  expect(design.components[1]).toMatchObject({ is: name, values: { with: 1 } });
   expect(() => run(scenarioOf(design), { seed: '1' })).toThrow(`uses.${name}`);
 });
 

@@ -86,7 +86,7 @@ services:
   mail: { image: axllent/mailpit }
 `);
     const design = designIn(text);
-    expect(design.parts.map(({ is }) => is)).toEqual(['clients', 'server', 'event store', 'courier']);
+    expect(design.components.map(({ is }) => is)).toEqual(['clients', 'server', 'event store', 'courier']);
     expect(run(scenarioOf(design), { seed: '1' }).operations.some(({ outcome }) => outcome === 'ok')).toBe(true);
   });
 });

@@ -138,8 +138,10 @@ expect: { violated: [latency] }
 
   test('names the component when a model rejects its options', () => {
     const { design } = parseDesign(STORM, 'design');
-    const parts = design.parts.map((part) => (part.name === 'database' ? { ...part, values: { cores: 0 } } : part));
-    expect(() => run(scenarioOf({ ...design, parts }), { seed: '1' })).toThrow(
+    const components = design.components.map((part) =>
+      part.name === 'database' ? { ...part, values: { cores: 0 } } : part,
+    );
+    expect(() => run(scenarioOf({ ...design, components }), { seed: '1' })).toThrow(
       /^line 7, components\.database: server\.servers: got 0/,
     );
   });

@@ -38,8 +38,8 @@ describe.each(['kv store', 'sql database'])('a %s', (type) => {
   ];
 
   test('has asynchronous replicas if no mode is given', () => {
-    expect(designOf({ parts: partsWith('replicas: 2') }).parts).toEqual(
-      designOf({ parts: partsWith("replicas: '2, async'") }).parts,
+    expect(designOf({ parts: partsWith('replicas: 2') }).components).toEqual(
+      designOf({ parts: partsWith("replicas: '2, async'") }).components,
     );
   });
 

@@ -15,7 +15,7 @@ test('parameters set the target of an endpoint, and of p99.9', () => {
 
 test('a lower bound needs no quotes', () => {
   const { design, problems } = parseDesign(`${SITE}checks:\n  availability: > 50%\n`, 'design');
-  expect([problems, design.promises]).toEqual([[], [{ name: 'availability', value: { share: 0.5, exclusive: true } }]]);
+  expect([problems, design.checks]).toEqual([[], [{ name: 'availability', value: { share: 0.5, exclusive: true } }]]);
 });
 
 test('the schema accepts a map, a sentence or a list', () => {

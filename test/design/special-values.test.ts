@@ -13,7 +13,7 @@ const runOf = (source: string, params = {}): RunResult => run(scenarioIn(source)
 const successes = ({ operations }: RunResult): number => operations.filter(({ outcome }) => outcome === 'ok').length;
 
 test('the small designs contain every component type', () => {
-  const types = Object.values(SMALL_DESIGNS).flatMap((source) => designIn(source).parts.map(({ is }) => is));
+  const types = Object.values(SMALL_DESIGNS).flatMap((source) => designIn(source).components.map(({ is }) => is));
   expect(new Set(types)).toEqual(new Set(COMPONENT_TYPES.map(({ key }) => key)));
 });
 
@@ -28,7 +28,7 @@ oneIn(3, Object.keys(SMALL_DESIGNS))('the models accept every special value of e
     const field = fieldAt(design, address);
     const owner =
       address.section ??
-      (address.to === undefined ? design.parts.find(({ name }) => name === address.part).is : 'call');
+      (address.to === undefined ? design.components.find(({ name }) => name === address.part).is : 'call');
     for (const [word, value] of specialValues(field)) {
       const key = JSON.stringify([owner, field.key, value]);
       if (value === null || tried.has(key)) continue;
@@ -67,14 +67,14 @@ describe('a default can be written as it is printed', () => {
     ['api: { type: event store }\n  r: { type: event handler, source: api% }', ', emits: no event'],
     ['api: { type: queue }\n  w: { type: workers, queue: api% }', ', inbox: none, lock: none'],
   ])('%s with %s', (parts, fields) => {
-    expect(designIn(designWith(parts.replace('%', fields))).parts).toEqual(
-      designIn(designWith(parts.replace('%', ''))).parts,
+    expect(designIn(designWith(parts.replace('%', fields))).components).toEqual(
+      designIn(designWith(parts.replace('%', ''))).components,
     );
   });
 
   test('`after` may precede the expiry of a cache', () => {
-    const { parts } = designIn(designWith('api: { type: server }\n  c: { type: cache, ttl: after 10s }'));
-    expect(parts[2]?.values).toEqual({ expires: 10e6 });
+    const { components } = designIn(designWith('api: { type: server }\n  c: { type: cache, ttl: after 10s }'));
+    expect(components[2]?.values).toEqual({ expires: 10e6 });
   });
 });
 
@@ -105,7 +105,7 @@ describe('a keyword that differs from the default', () => {
     const source = designWith(
       'api: { type: server, calls: { db: { cache: none } } }\n  db: { type: kv store }\n  none: { type: cache }',
     );
-    expect(designIn(source).parts[1]?.calls[0]?.values).toEqual({ 'cached in': 'none' });
+    expect(designIn(source).components[1]?.calls[0]?.values).toEqual({ 'cached in': 'none' });
   });
 
   test.each(['instances: none', 'cores: never', 'instances: unlimited', 'service time: unlimited'])(

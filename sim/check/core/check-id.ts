@@ -14,7 +14,7 @@ export function withId(id: string, check: Check): Check {
 
 type Named = Pick<Verdict, 'check' | 'id'>;
 
-/** Returns the id of a verdict's check. Results written before 0.3.0 have only the title, which is the default id. */
+/** Returns the id of a verdict's check. The default id is the title. */
 export const checkIdOf = ({ id, check }: Named): string => id ?? check;
 
 /** Whether `name` is the id or the title of a verdict's check. */

@@ -104,7 +104,7 @@ export interface Measurement {
 export interface Verdict {
   /** The title of the check. */
   readonly check: string;
-  /** The stable id of the check. Every result since 0.3.0 has it; a check need not set it. */
+  /** The stable id of the check. The engine sets it in a result, so a check need not. */
   readonly id?: string;
   readonly kind: 'always' | 'sometimes' | 'eventually' | 'history' | 'slo';
   /** What the check verifies, whatever its title: `latency` for `latency (users)`. The default is its id. */

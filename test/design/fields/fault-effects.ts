@@ -91,7 +91,10 @@ const SENSITIVE: Record<string, Entry> = {
   'card provider': { 'settlement interval': '500ms' },
 };
 
-const HOSTS = Object.values(SMALL_DESIGNS).map((text) => ({ text, parts: parseDesign(text, 'host').design.parts }));
+const HOSTS = Object.values(SMALL_DESIGNS).map((text) => ({
+  text,
+  parts: parseDesign(text, 'host').design.components,
+}));
 
 /** Returns a design with a component of this type. `round` selects among the candidates, and sets the load. */
 function hostOf({ type, name: fault }: EffectCase, round: number) {

@@ -2,8 +2,8 @@
 import { describe, expect, test } from '@jest/globals';
 import * as checks from '../../../design/index.ts';
 import { checkTexts } from '../../../reports/summary/check-texts.ts';
-import { defineActor, linearizable, register, run } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom, statuses, verdictOf } from '../../support/run-design.ts';
+import { defineActor, run } from '../../../sim/index.ts';
+import { runDesign, statuses, verdictOf } from '../../support/run-design.ts';
 
 const design = (components, check, faults = '', clients = 'reads: 0%') => `question: Does it hold?
 duration: 5s
@@ -198,36 +198,5 @@ describe('a queue that loses messages', () => {
       effects: 'held',
       'queue delay': 'violated',
     });
-  });
-});
-
-test.each([
-  ['', 'held'],
-  ['{ crash: work, at: 1s, for: 2s }, { wipe: [jobs, post, other], at: 2s, for: 10ms }', 'violated'],
-])('checks with an explicit scope, with the faults [%s], are %s', (faults, status) => {
-  const parts = [
-    shop('calls: [jobs, post, other]'),
-    'jobs: { type: queue }',
-    'work: { type: workers, queue: jobs }',
-    'post: { type: courier }',
-    OTHER,
-  ];
-  const [buyers, jobs, post] = ['buyers', 'jobs', 'post'].map((id) => ({ id }));
-  const scope = { writers: [buyers] };
-  const own = [
-    checks.noMessageLost({ name: 'messages', scope, queue: jobs }),
-    checks.exceptDeadLetters(
-      [jobs],
-      checks.exactlyOnceEffects({ name: 'effects', scope, effects: checks.courierDeliveries(post) }),
-    ),
-    checks.withoutUnknownReads(
-      checks.withinScope({ ...scope, readers: [buyers] }, linearizable(register(), { name: 'reads' })),
-    ),
-  ];
-  const scenario = scenarioFrom(design(parts, DURABLE, faults, 'reads: 50%, keys: 10'));
-  expect(statuses(run({ ...scenario, checks: () => own }, { seed: '1' }))).toMatchObject({
-    messages: status,
-    effects: status,
-    reads: status,
   });
 });

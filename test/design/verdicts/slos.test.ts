@@ -17,7 +17,7 @@ const parsed = (checks) => parseDesign(`${SITE}checks: ${checks}\n`, 'design');
 const checksOf = (checks) => {
   const { design, problems } = parsed(checks);
   expect(problems).toEqual([]);
-  return Object.fromEntries(design.promises.map(({ name, value }) => [name, value]));
+  return Object.fromEntries(design.checks.map(({ name, value }) => [name, value]));
 };
 const valueOf = (result, title) => verdictOf(result, title).measured.value;
 const sum = (values = []) => values.reduce((a, b) => a + b, 0);

@@ -50,7 +50,7 @@ export function learn(spans, options = {}) {
   expect(problems).toEqual([]);
   const yaml = parse(text);
   const simulate = (requests = 1_000) => {
-    const clients = design.parts.filter(({ is }) => is === 'clients');
+    const clients = design.components.filter(({ is }) => is === 'clients');
     const rate = clients.reduce((sum, { name }) => sum + Number.parseFloat([yaml.components[name].rate].flat()[0]), 0);
     const run = Math.min(design.run, Math.ceil(5 + requests / rate) * 1_000_000);
     const { rows } = simulator()({ ...design, run }, 'test');

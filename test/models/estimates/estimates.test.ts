@@ -212,7 +212,7 @@ test.each([
   expect(stored({ keep, growth: '100 %' }) / stored({ keep: '1 year' })).toBeCloseTo(times, 9);
 });
 
-test('steps keep the names of release 0.2.0', () => {
+test('steps have the names by which programs look them up', () => {
   const items = [{ name: 'post', writes: 2, size: '1 kB' }];
   const steps = estimate({ users: '1M', items, parts: [{ name: 'web', availability: '99 %' }] });
   expect(steps.map(({ name }) => name)).toEqual(
