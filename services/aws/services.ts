@@ -1,5 +1,4 @@
 /** The services `s3`, `sqs` and `aws`: one machine that serves one of the two APIs, or both. */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import { signingSecretsOf } from '../../programs/os/base/signing-secrets.ts';
 import { normalizeName } from '../../programs/os/network/names.ts';
@@ -99,8 +98,7 @@ function service<H extends object>(
           occurs: (behaviour) => !place.isSetup && sampleRare(host, rare ?? RARE_BEHAVIOURS[behaviour]),
         };
         const { settings } = host.thread.machine;
-        if (hasChange(host.behaviour, 'awsSignatures'))
-          signatures ??= new Signatures(place.environments ?? [], () => signingSecretsOf(settings));
+        signatures ??= new Signatures(place.environments ?? [], () => signingSecretsOf(settings));
         listen(
           env,
           { s3: store && s3Api(env, store, domains, signatures), sqs: broker && sqsApi(env, broker) },

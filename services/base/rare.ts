@@ -1,5 +1,4 @@
 /** Behaviour that a real service allows but seldom shows. It is sampled from the seed, so searches find it and repros repeat it. */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { ConfigError, type World } from '../../sim/internal.ts';
 import type { ServerHost, ServiceHost } from '../../programs/hosting/host.ts';
 
@@ -14,4 +13,4 @@ export const isExperiment = (host: ServerHost): boolean =>
   ((host as Partial<ServiceHost>).thread?.machine.run as World | undefined)?.experiment !== undefined;
 
 export const sampleRare = (host: ServerHost, probability: number): boolean =>
-  hasChange(host.behaviour, 'rareResponses') && probability > 0 && !isExperiment(host) && host.random() < probability;
+  probability > 0 && !isExperiment(host) && host.random() < probability;

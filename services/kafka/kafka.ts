@@ -3,7 +3,6 @@ import { systemCallsOf } from '../../programs/node/files/feature.ts';
 import { deviceOf } from '../../programs/os/files/storage.ts';
 import type { ServiceHost } from '../../programs/hosting/host.ts';
 import type { Deployment, Service, ServiceMachine, ServicePlace } from '../../programs/hosting/service.ts';
-import { hasChange } from '../../sim/base/behaviour.ts';
 import type { Broker, BrokerMachine } from './broker/broker.ts';
 import { newCluster, type Cluster } from './cluster/cluster.ts';
 import { handleOf, type KafkaHandle, type ReadReplica } from './handle.ts';
@@ -47,7 +46,6 @@ function deploy(plan: Plan, place: ServicePlace, node: KafkaOptions['node']): De
   // With several brokers, the service's name stands for all of them, so the first one advertises another name.
   const brokers = slots.map((_, i) => ({ host: controller ? `${name}-${i + 1}` : name, port, peerPort }));
   const settings = { ...plan.settings, brokers, controller };
-  if (!hasChange(place.behaviour, 'kafkaOptionalEligibleLeaders')) settings.eligibleLeaderReplicas = true;
   if (place.isSetup) settings.rareBehaviour = 0;
   const cluster = newCluster(settings, plan.topics);
   if (saved !== undefined) restoreState(cluster, saved);

@@ -21,16 +21,14 @@ const CHALLENGES: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 const PATH = /^(?:MAIL FROM|RCPT TO): *<((?:"(?:[^"\\]|\\.)*"|[^<>"])*)>(?: |$)/i;
-const LENIENT_PATH = /^(?:MAIL FROM|RCPT TO): *(?:<([^>]*)>|([^\s<]+))/i;
 /** Dot-separated words without white space or special characters. SMTPUTF8 allows any character beyond ASCII. */
 const DOTTED = String.raw`[^\s\p{Cc}()<>[\]:;@\\,".]+(?:\.[^\s\p{Cc}()<>[\]:;@\\,".]+)*`;
 const MAILBOX = new RegExp(String.raw`^(?:${DOTTED}|"(?:[^"\\]|\\.)*")@(?:${DOTTED}|\[[\w.:]+\])$`, 'u');
 
 /** Returns undefined for a malformed address. The sender of a bounce is empty. */
-function addressIn(bytes: string, isLenient: boolean): string | undefined {
-  const match = (isLenient ? LENIENT_PATH : PATH).exec(Buffer.from(bytes, 'latin1').toString());
-  const address = match?.[1] ?? match?.[2];
-  return isLenient || !address || MAILBOX.test(address) || /^postmaster$/i.test(address) ? address : undefined;
+function addressIn(bytes: string): string | undefined {
+  const address = PATH.exec(Buffer.from(bytes, 'latin1').toString())?.[1];
+  return !address || MAILBOX.test(address) || /^postmaster$/i.test(address) ? address : undefined;
 }
 
 export class Dialogue {
@@ -38,8 +36,6 @@ export class Dialogue {
   private readonly isSecure: boolean;
   private readonly offersAuth: boolean;
   private readonly deliver: Deliver;
-  /** Whether it accepts malformed addresses and commands out of order, for the repros of earlier versions. */
-  private readonly isLenient: boolean;
   private isGreeted = false;
   private envelope: Envelope | undefined;
   /** The lines of the message that is being received. */
@@ -47,8 +43,7 @@ export class Dialogue {
   /** The remaining replies of an authentication. */
   private login: string[] = [];
 
-  constructor(name: string, isSecure: boolean, offersAuth: boolean, deliver: Deliver, isLenient = false) {
-    this.isLenient = isLenient;
+  constructor(name: string, isSecure: boolean, offersAuth: boolean, deliver: Deliver) {
     this.name = name;
     this.isSecure = isSecure;
     this.offersAuth = offersAuth;
@@ -72,9 +67,9 @@ export class Dialogue {
 
   private command(line: string): string {
     const [verb, mechanism = '', initial] = line.trim().toUpperCase().split(/ +/);
-    const address = addressIn(line, this.isLenient);
+    const address = addressIn(line);
     this.isGreeted ||= verb === 'EHLO' || verb === 'HELO';
-    const mistake = this.isLenient ? undefined : this.orderMistake(verb);
+    const mistake = this.orderMistake(verb);
     if (mistake !== undefined) return `503 5.5.1 ${mistake}`;
     switch (verb) {
       case 'EHLO': {

@@ -3,7 +3,6 @@ import type * as Net from 'node:net';
 import type { Duplex } from 'node:stream';
 import { asHost } from '../../programs/os/base/as-host.ts';
 import type { MailMessage } from '../../programs/os/base/mailbox.ts';
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { acceptTls } from '../base/accept-tls.ts';
 import type { ServiceHost } from '../../programs/hosting/host.ts';
 import { Dialogue, GOODBYE, START_TLS, type Deliver } from './dialogue.ts';
@@ -41,13 +40,7 @@ function serve(
   const secure = (then: (stream: Duplex) => void): void =>
     acceptTls(host, socket, (stream) => (stream === socket ? void socket.destroy() : then(stream)));
   const converse = (stream: Duplex): void => {
-    const dialogue = new Dialogue(
-      host.name,
-      stream !== socket,
-      offersAuth,
-      deliver,
-      !hasChange(host.behaviour, 'smtpReplies'),
-    );
+    const dialogue = new Dialogue(host.name, stream !== socket, offersAuth, deliver);
     let rest = '';
     const read = (chunk: Buffer): void => {
       const lines = (rest + chunk.toString('latin1')).split(/\r?\n/);

@@ -32,11 +32,3 @@ test.each(['s3', 'sqs'])('%s behaves as MinIO or moto did, unless AWS documents 
   expect(parseObservations(lines('probe'))).toEqual({ ...recorded(name), ...DOCUMENTED[name] });
   for (const [label, value] of Object.entries(DOCUMENTED[name])) expect(recorded(name)[label]).not.toBe(value);
 });
-
-test.each([
-  ['s3', { 'presigned, other key': '200', 'default checksum': 'false' }],
-  ['sqs', { 'large attributes': '200' }],
-])('in a repro of 0.3.0, %s lacks the later rules @slow', async (name, observed) => {
-  const { lines } = await simulate('test/real', `aws-scenarios.ts#${name}`, { duration: '30s', legacyTiming: true });
-  expect(parseObservations(lines('probe'))).toMatchObject(observed);
-});

@@ -23,10 +23,3 @@ test('the server loses data and drops slow clients as Redis does @slow', async (
   const { lines } = await simulate('test/real', 'redis-scenarios.ts#failures', { faults, duration: '20s' });
   expect(parseObservations(lines('probe'))).toEqual({ ...recorded('redis'), ...KNOWN_DIFFERENCE });
 }, 60_000);
-
-test('in a repro of 0.3.0, the server loads a truncated AOF whatever its setting @slow', async () => {
-  const name = 'truncated AOF that must not load';
-  const faults = faultsOf(CASES[name], Object.keys(CASES).indexOf(name));
-  const { lines } = await simulate('test/real', 'redis-scenarios.ts#failures', { faults, legacyTiming: true });
-  expect(parseObservations(lines('probe'))[`${name}, 1.0 GET a`]).toBe('1');
-}, 60_000);

@@ -11,7 +11,6 @@ import { digestOf } from '../../services/aws/sqs/message.ts';
 import { MESSAGE_ACTIONS } from '../../services/aws/sqs/message-actions.ts';
 import { brokerFactory } from '../../services/aws/sqs/options.ts';
 import { parseQuery } from '../../services/aws/sqs/query-protocol.ts';
-import { behaviourOf } from '../../sim/base/behaviour.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 
 const check = (...parts) => fc.assert(fc.property(...parts), { seed: 38, numRuns: 200 });
@@ -210,25 +209,24 @@ test('the handle shows a message in flight, and then as a dead letter until its 
 });
 
 /** Sends a batch of three messages of one group, of which a fault fails the entry `failing`. */
-function sendBatch(failing, legacyBehaviour = false) {
+function sendBatch(failing) {
   const { broker } = open('q.fifo', { contentBasedDeduplication: true });
   const Entries = ['a', 'b', 'c'].map((Id) => ({ Id, MessageBody: Id, MessageGroupId: 'g' }));
-  const env = { now: () => 0, host: { behaviour: behaviourOf({ legacyBehaviour }) } };
+  const env = { now: () => 0 };
   let count = 0;
   const request = { broker, env, http: {}, note() {}, failsEntry: () => count++ === failing };
   return MESSAGE_ACTIONS.SendMessageBatch({ QueueUrl: 'http://sqs/1/q.fifo', Entries }, request).Successful;
 }
 
-test('the entries of a FIFO batch fail one by one, except in an old repro', () => {
-  expect([sendBatch(1), sendBatch(1, true)].map((sent) => sent.map(({ Id }) => Id))).toEqual([['a', 'c'], ['a']]);
+test('the entries of a FIFO batch fail one by one', () => {
+  expect(sendBatch(1).map(({ Id }) => Id)).toEqual(['a', 'c']);
 });
 
-test('sequence numbers increase with gaps, except in an old repro', () => {
+test('sequence numbers increase with gaps', () => {
   const numbers = (sent) => sent.map(({ SequenceNumber }) => BigInt(SequenceNumber));
   const gaps = (all) => all.slice(1).map((one, i) => one - all[i]);
   const [first, second] = gaps(numbers(sendBatch(-1)));
   expect([first > 1n, second > 1n, first === second]).toEqual([true, true, false]);
-  expect(gaps(numbers(sendBatch(-1, true)))).toEqual([1n, 1n]);
 });
 
 test('a FIFO dead letter has its message id as its deduplication id', () => {

@@ -59,11 +59,10 @@ test.each([
 });
 
 test.each([
-  ['alwaysRare', false, true],
-  ['neverRare', false, false],
-  ['alwaysRare', true, false],
-])('rare behaviour follows its option: %s, legacyTiming %s @slow', async (name, legacyTiming, occurs) => {
-  const { lines } = await run(name, { duration: '90s', legacyTiming });
+  ['alwaysRare', true],
+  ['neverRare', false],
+])('rare behaviour follows its option: %s @slow', async (name, occurs) => {
+  const { lines } = await run(name, { duration: '90s' });
   const behaviours = ['short batch', 'empty poll', 'aborted poll', 'slow purge', 'short page'];
   expect(parseObservations(lines('app'))).toEqual({
     ...Object.fromEntries(behaviours.map((behaviour) => [behaviour, String(occurs)])),
@@ -72,7 +71,7 @@ test.each([
     'after the purge': '1',
     keys: 'a,b,c,d',
     conflict: '409 ConditionalRequestConflict',
-    'same upload again': legacyTiming ? '200' : '404 NoSuchUpload',
+    'same upload again': '404 NoSuchUpload',
   });
 });
 

@@ -8,13 +8,12 @@ import { Reader, Writer } from '../../services/kafka/protocol/bytes.ts';
 import { withLength } from '../../services/kafka/protocol/frames.ts';
 import { decode, encode, skipTaggedFields } from '../../services/kafka/protocol/schema.ts';
 import { startBroker } from '../../services/kafka/servers.ts';
-import { behaviourOf } from '../../sim/base/behaviour.ts';
 
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 const nothing = () => {};
 
 /** One broker with a manual clock. `call` sends the highest version of a request on a new connection. */
-function start(options = {}, legacyBehaviour = false) {
+function start(options = {}) {
   const timers = new Set();
   const lines = [];
   const gaps = [];
@@ -22,7 +21,6 @@ function start(options = {}, legacyBehaviour = false) {
   let randoms = 0;
   let accept = nothing;
   const host = {
-    behaviour: behaviourOf({ legacyBehaviour }),
     wall: () => now,
     monotonic: () => now,
     random: () => (++randoms * 0.618) % 1,
@@ -142,8 +140,8 @@ test('a batch with a known sequence number is dropped, and reported if its recor
 });
 
 /** `open` starts a producer with an open transaction that times out after 3 s. */
-async function startTransactions(isLegacy) {
-  const { call, pass } = start({}, isLegacy);
+async function startTransactions() {
+  const { call, pass } = start();
   const transactionalId = 'id';
   const init = (known) =>
     call('InitProducerId', { transactionalId, timeoutMs: 3_000, producerId: -1, producerEpoch: -1, ...known });
@@ -161,40 +159,30 @@ async function startTransactions(isLegacy) {
   return { init, open, commit, pass };
 }
 
-test.each([
-  [false, ['CONCURRENT_TRANSACTIONS', 'PRODUCER_FENCED']],
-  [true, ['PRODUCER_FENCED', 'NONE']],
-])("a zombie's InitProducerId aborts the open transaction, unless the repro is old: %s", async (isLegacy, errors) => {
-  const { init, open, commit, pass } = await startTransactions(isLegacy);
+test("a zombie's InitProducerId aborts the open transaction", async () => {
+  const { init, open, commit, pass } = await startTransactions();
   const zombie = await open();
   await commit(zombie);
   await pass(1);
   const owner = await open();
-  expect([(await init(zombie)).error, await commit(owner)]).toEqual(errors);
+  expect([(await init(zombie)).error, await commit(owner)]).toEqual(['CONCURRENT_TRANSACTIONS', 'PRODUCER_FENCED']);
   await pass(1);
   expect((await init(zombie)).error).toBe('PRODUCER_FENCED');
 });
 
-test.each([
-  [false, 'PRODUCER_FENCED'],
-  [true, 'NONE'],
-])(
-  'a producer that renews its epoch in a transaction is fenced, unless the repro is old: %s',
-  async (isLegacy, error) => {
-    const { init, open, pass } = await startTransactions(isLegacy);
-    const owner = await open();
-    expect((await init(owner)).error).toBe('CONCURRENT_TRANSACTIONS');
-    await pass(1);
-    expect((await init(owner)).error).toBe(error);
-  },
-);
+test('a producer that renews its epoch in a transaction is fenced', async () => {
+  const { init, open, pass } = await startTransactions();
+  const owner = await open();
+  expect((await init(owner)).error).toBe('CONCURRENT_TRANSACTIONS');
+  await pass(1);
+  expect((await init(owner)).error).toBe('PRODUCER_FENCED');
+});
 
 test.each([
-  [8, false, 'NONE'],
-  [9, false, 'PRODUCER_FENCED'],
-  [3, true, 'PRODUCER_FENCED'],
-])('an expired transaction lasts until the sweep: %s s, old repro: %s', async (seconds, isLegacy, error) => {
-  const { open, commit, pass } = await startTransactions(isLegacy);
+  [8, 'NONE'],
+  [9, 'PRODUCER_FENCED'],
+])('an expired transaction lasts until the sweep: %s s', async (seconds, error) => {
+  const { open, commit, pass } = await startTransactions();
   const owner = await open();
   await pass(seconds);
   expect(await commit(owner)).toBe(error);

@@ -24,19 +24,15 @@ async function run(name, faults, options) {
 }
 
 test.each([
-  ['plain', {}, '[]', -1],
-  ['eligible', {}, '[ab]', 2],
-  ['plain', { legacyTiming: true }, '[ab]', 2],
-])(
-  'only the last member of the ISR can lead, unless others are eligible: %s %j @slow',
-  async (name, options, content, leader) => {
-    const isolated = down('k-2', 2, 6, 'isolate');
-    const lost = await run(name, [isolated, down('k', 4, 8, 'crash')], options);
-    expect([lost.content, lost.verdicts[1].status]).toEqual([content, content === '[]' ? 'held' : 'violated']);
-    const offline = await run(name, [isolated, down('k', 4)], options);
-    expect([offline.content, offline.response(1).leader]).toEqual(['[ab]', leader]);
-  },
-);
+  ['plain', '[]', -1],
+  ['eligible', '[ab]', 2],
+])('only the last member of the ISR can lead, unless others are eligible: %s @slow', async (name, content, leader) => {
+  const isolated = down('k-2', 2, 6, 'isolate');
+  const lost = await run(name, [isolated, down('k', 4, 8, 'crash')]);
+  expect([lost.content, lost.verdicts[1].status]).toEqual([content, content === '[]' ? 'held' : 'violated']);
+  const offline = await run(name, [isolated, down('k', 4)]);
+  expect([offline.content, offline.response(1).leader]).toEqual(['[ab]', leader]);
+});
 
 test.each(['restartOfOne', 'restartOfThree'])(
   'a killed broker waits for its session to expire, and a terminated one does not: %s @slow',
@@ -52,16 +48,6 @@ test('a fresh broker returns retriable errors, and closes a connection after ten
   expect([0, 1, 2, 3, 4, 5].map((i) => response(i).error)).toEqual(errors.flatMap((error) => [error, 'NONE']));
   expect(serviceRequests.requests.filter(({ rare }) => rare)).toHaveLength(1);
   expect(printed['5 closed']).toBe('606');
-});
-
-test('in a repro of 0.3.0, a killed broker does not wait for its session @slow', async () => {
-  expect((await run('restartOfOne', [down('k', 2, 3)], { legacyTiming: true })).content).toBe('[ab]');
-});
-
-test('in a repro of 0.3.0, a fresh broker responds at once, and keeps idle connections @slow', async () => {
-  const { response, printed } = await run('fresh', [], { duration: '700s', legacyTiming: true });
-  expect([0, 4].map((i) => response(i).error)).toEqual(['NONE', 'NONE']);
-  expect(printed['5 closed']).toBeUndefined();
 });
 
 // The first broker stops at the end of each case, so the content is that of the follower.

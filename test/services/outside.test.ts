@@ -61,12 +61,9 @@ withGo(
   300_000,
 );
 
-test.each([
-  ['501', {}],
-  ['250', { legacyBehaviour: true }],
-])('the mail server responds to a malformed sender with %s, given %j @slow', async (code, options) => {
-  const { lines } = await run('malformedSender', options);
-  expect(lines('app')[0].split(' ')[4]).toBe(code);
+test('the mail server responds to a malformed sender with 501 @slow', async () => {
+  const { lines } = await run('malformedSender');
+  expect(lines('app')[0].split(' ')[4]).toBe('501');
 });
 
 test.each([true, false])('AUTH is offered only on request: %s', (auth) => {
@@ -74,17 +71,13 @@ test.each([true, false])('AUTH is offered only on request: %s', (auth) => {
 });
 
 test.each([
-  ['MAIL FROM:<a@x.test>|AUTH PLAIN YQ==', '503 503', '250 235'],
-  [
-    'HELO a|MAIL FROM:<>|MAIL FROM:<a@x.test>|RSET|MAIL FROM:<a@x.test> SIZE=1',
-    '250 250 503 250 250',
-    '250 250 250 250 250',
-  ],
-  ['EHLO a|MAIL FROM:<a>|MAIL FROM:a@x.test', '250 501 501', '250 250 250'],
-])('SMTP responds to %s with %s, and in the repros of earlier versions with %s', (lines, ...expected) => {
-  const dialogues = [false, true].map((isLenient) => new Dialogue('mail', false, true, undefined, isLenient));
-  const codesOf = (dialogue) => lines.split('|').map((line) => dialogue.respond(line).slice(0, 3));
-  expect(dialogues.map((dialogue) => codesOf(dialogue).join(' '))).toEqual(expected);
+  ['MAIL FROM:<a@x.test>|AUTH PLAIN YQ==', '503 503'],
+  ['HELO a|MAIL FROM:<>|MAIL FROM:<a@x.test>|RSET|MAIL FROM:<a@x.test> SIZE=1', '250 250 503 250 250'],
+  ['EHLO a|MAIL FROM:<a>|MAIL FROM:a@x.test', '250 501 501'],
+])('SMTP responds to %s with %s', (lines, expected) => {
+  const dialogue = new Dialogue('mail', false, true);
+  const codes = lines.split('|').map((line) => dialogue.respond(line).slice(0, 3));
+  expect(codes.join(' ')).toBe(expected);
 });
 
 test.each([

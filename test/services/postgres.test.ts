@@ -193,33 +193,25 @@ withServer(
 );
 
 withServer(
-  'a full disk rejects inserts with PGlite too, and drops the connections in a repro of 0.3.0 @slow @long',
+  'a full disk rejects inserts with PGlite too @slow @long',
   async () => {
     const faults = [{ kind: 'disk-full', node: 'db', at: '80ms', for: '200ms' }];
     expect((await run('growingEmbedded', { faults })).lines('app')).toEqual(['CREATE', '53100', 'SELECT', 'INSERT']);
-    expect((await run('growing', { faults, legacyTiming: true })).lines('app')[1]).toBe('closed');
   },
   TIMEOUT,
 );
 
-withServer.each([
-  ['is trusted', {}, 'connected'],
-  ['is not trusted in a repro of 0.6.0', { legacyDesigns: true }, 'SELF_SIGNED_CERT_IN_CHAIN'],
-  ['declines TLS in a repro of 0.5.0', { legacyRoutes: true }, 'The server does not support SSL connections'],
-])(
-  'if a client has its own certificate authority, the server %s @slow',
-  async (_, options, line) => expect((await run('ownAuthority', options)).lines('app')).toEqual([line]),
+withServer(
+  'if a client has its own certificate authority, the server is trusted @slow',
+  async () => expect((await run('ownAuthority')).lines('app')).toEqual(['connected']),
   TIMEOUT,
 );
 
-withServer.each([
-  ['after its recovery', {}, '57P03'],
-  ['at once in a repro of 0.3.0', { legacyTiming: true }, 'connected'],
-])(
-  'a killed server admits clients %s @slow',
-  async (_, options, first) => {
+withServer(
+  'a killed server admits clients after its recovery @slow',
+  async () => {
     const faults = [{ kind: 'kill', node: 'db', at: '1s', for: '100ms' }];
-    expect((await run('afterRestart', { faults, ...options })).lines('app')).toEqual([first, 'connected']);
+    expect((await run('afterRestart', { faults })).lines('app')).toEqual(['57P03', 'connected']);
   },
   TIMEOUT,
 );

@@ -143,7 +143,7 @@ function perform(operation: Operation, request: S3Request): ReturnType<Operation
 }
 
 /** `domains` are the server's own host names, longest first. */
-export function s3Api(env: Environment, store: Store, domains: readonly string[], signatures?: Signatures): Api {
+export function s3Api(env: Environment, store: Store, domains: readonly string[], signatures: Signatures): Api {
   const sendNotifications = notificationSender(env.host, store);
   sendNotifications();
   return {
@@ -158,7 +158,7 @@ export function s3Api(env: Environment, store: Store, domains: readonly string[]
           const bucketName = percentDecoded(address.bucketName);
           const key = percentDecoded(address.key);
           checkRequestTime(given);
-          signatures?.checkRequest(given);
+          signatures.checkRequest(given);
           const response = await perform(operation, {
             ...request,
             bucketName,

@@ -80,7 +80,7 @@ export function postObject(request: S3Request, bucket: Bucket): ApiResponse {
   const { fields, file: body, filename } = form;
   const key = fields['key']?.replaceAll('${filename}', () => filename);
   if (!key) throw s3Error('InvalidArgument', "Bucket POST must contain a field named 'key'.");
-  request.signatures?.checkForm(fields);
+  request.signatures.checkForm(fields);
   checkPolicy({ ...form, fields: { ...fields, key } }, request);
   const data = { ...propertiesOf(fields), body, etag: etagOf(body), checksum: verifiedChecksum(fields, body) };
   if (fields['tagging'] !== undefined) data.tags = tagsIn(Buffer.from(fields['tagging']));

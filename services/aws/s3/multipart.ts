@@ -1,5 +1,4 @@
 /** Multipart uploads. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { AwsError, md5, type ApiResponse } from '../http/api.ts';
 import { elementsAt, textAt, type XmlElement } from '../http/xml.ts';
 import { checksumField, checksumFields, checksumHeaders, checksumOf, type Checksum } from './checksums.ts';
@@ -118,8 +117,7 @@ export function completeUpload(request: S3Request, bucket: Bucket): ApiResponse 
   const upload = uploadOf(request, bucket);
   const parts = chosenParts(upload, elementsAt(documentOf(request.body), 'Part'));
   const body = Buffer.concat(parts.map((part) => part.body));
-  const isStrict = hasChange(request.env.host.behaviour, 's3MultipartChecks');
-  if (isStrict && Number(request.headers['x-amz-mp-object-size'] ?? body.length) !== body.length)
+  if (Number(request.headers['x-amz-mp-object-size'] ?? body.length) !== body.length)
     throw s3Error('InvalidRequest', `The provided 'x-amz-mp-object-size' does not match the size ${body.length}.`);
   const digests = Buffer.from(parts.map(({ etag }) => unquoted(etag)).join(''), 'hex');
   const data = {
@@ -135,7 +133,7 @@ export function completeUpload(request: S3Request, bucket: Bucket): ApiResponse 
     return completed(create(request, bucket, 'CompleteMultipartUpload', data));
   }).catch((error: unknown) => {
     // After a conflict, the client must start a new upload.
-    if (isStrict && error instanceof AwsError && error.status === 409 && bucket.uploads.delete(upload.id))
+    if (error instanceof AwsError && error.status === 409 && bucket.uploads.delete(upload.id))
       bucket.aborted.set(upload.id, upload.key);
     throw error;
   });

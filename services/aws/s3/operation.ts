@@ -20,7 +20,7 @@ export interface Address {
 export interface S3Request extends ApiRequest, Address {
   readonly env: Environment;
   readonly store: Store;
-  readonly signatures: { checkForm(fields: HeaderValues): void } | undefined;
+  readonly signatures: { checkForm(fields: HeaderValues): void };
   /** Samples whether a fault fails the next entry of a batch. */
   failsEntry(): boolean;
 }

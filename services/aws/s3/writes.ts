@@ -1,5 +1,4 @@
 /** The operations that write, copy, tag and delete objects. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { plural } from '../../../sim/base/text.ts';
 import { AwsError, type ApiResponse, type HeaderValues } from '../http/api.ts';
 import { elementsAt, textAt, type XmlFields } from '../http/xml.ts';
@@ -30,11 +29,7 @@ export function checkKey(key: string): void {
 /** Stores an object under the request's key. `event` is the last part of the event's name. */
 export function create(request: S3Request, bucket: Bucket, event: string, data: ObjectData): Version {
   checkKey(request.key);
-  const checksum =
-    data.checksum ??
-    (!hasChange(request.env.host.behaviour, 's3DefaultChecksum')
-      ? undefined
-      : computedChecksum(DEFAULT_CHECKSUM, data.body));
+  const checksum = data.checksum ?? computedChecksum(DEFAULT_CHECKSUM, data.body);
   return changed(
     request,
     bucket,

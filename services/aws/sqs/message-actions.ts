@@ -1,6 +1,5 @@
 /** The actions that send, receive and delete messages. */
 import { createHash } from 'node:crypto';
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { truncate } from '../../../sim/base/text.ts';
 import { isExperiment } from '../../base/rare.ts';
 import { ACCOUNT, AwsError, md5, SECOND } from '../http/api.ts';
@@ -22,8 +21,7 @@ const shortId = (id: string): string => `#${id.slice(0, 8)}`;
 export const shortBody = (body: string): string => truncate(body, 80);
 
 /** Sequence numbers increase, but are not consecutive. The gaps follow from the ids of the messages. */
-function sequenceNumberOf({ sequence, id }: Message, { host }: SqsRequest['env']): string {
-  if (!hasChange(host.behaviour, 'sqsSequenceGaps')) return sequence;
+function sequenceNumberOf({ sequence, id }: Message): string {
   const spread = (BigInt(sequence.slice(1)) << 17n) + BigInt(`0x${id.slice(0, 4)}`);
   return `18${String(spread).padStart(18, '0')}`;
 }
@@ -69,7 +67,7 @@ const send: EntryAction = (queue, input, { env, broker, note, noteRare }) => {
   note(() => shortId(message.id) + (isNew ? '' : ' (deduplicated)'));
   return {
     MessageId: message.id,
-    SequenceNumber: queue.isFifo ? sequenceNumberOf(message, env) : undefined,
+    SequenceNumber: queue.isFifo ? sequenceNumberOf(message) : undefined,
     MD5OfMessageBody: md5(content.body),
     MD5OfMessageAttributes: digestOf(content.attributes),
     MD5OfMessageSystemAttributes: digestOf(content.systemAttributes),
@@ -140,7 +138,7 @@ const changeVisibility: EntryAction = (queue, input, { env, note }) => {
   return {};
 };
 
-function formatDelivery(queue: Queue, delivery: Delivery, input: Input, { http, env }: SqsRequest): XmlFields {
+function formatDelivery(queue: Queue, delivery: Delivery, input: Input, { http }: SqsRequest): XmlFields {
   const { message } = delivery;
   const milliseconds = (time = 0): string => String(Math.floor(time / 1_000));
   const names = [...namesIn(input, 'AttributeNames'), ...namesIn(input, 'MessageSystemAttributeNames')];
@@ -151,7 +149,7 @@ function formatDelivery(queue: Queue, delivery: Delivery, input: Input, { http, 
     ApproximateFirstReceiveTimestamp: milliseconds(message.firstReceivedAt),
     MessageGroupId: message.groupId,
     MessageDeduplicationId: message.deduplicationId,
-    SequenceNumber: queue.isFifo ? sequenceNumberOf(message, env) : undefined,
+    SequenceNumber: queue.isFifo ? sequenceNumberOf(message) : undefined,
     DeadLetterQueueSourceArn: message.source && arnOf(message.source, http.region),
     ...Object.fromEntries(message.systemAttributes.map(([name, { StringValue }]) => [name, StringValue])),
   }).filter(([name, value]) => value !== undefined && (names.includes('All') || names.includes(name)));
@@ -276,20 +274,14 @@ const batch =
   (input, request) => {
     const queue = queueOf(input, request);
     const entries = entriesIn(input);
-    checkBatch(
-      entries,
-      act === send && hasChange(request.env.host.behaviour, 'sqsBatchSize') ? entrySizeOf : bodySizeOf,
-    );
+    checkBatch(entries, act === send ? entrySizeOf : bodySizeOf);
     const Successful: XmlFields[] = [];
     const Failed: XmlFields[] = [];
-    const failsRest = queue.isFifo && !hasChange(request.env.host.behaviour, 'sqsIndependentEntries');
-    let hasFailed = false;
     for (const entry of entries) {
       const Id = entry['Id'] as string;
       try {
         // Each entry fails on its own, so in a FIFO queue the retry of one can follow later messages of its group.
-        hasFailed = (hasFailed && failsRest) || request.failsEntry();
-        if (hasFailed) throw internalError();
+        if (request.failsEntry()) throw internalError();
         Successful.push({ Id, ...act(queue, entry, request) });
       } catch (error) {
         if (!(error instanceof AwsError)) throw error;

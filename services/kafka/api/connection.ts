@@ -1,6 +1,5 @@
 /** A client's connection. As in Kafka, a request is not read until the previous one has its response. */
 import type { Socket } from 'node:net';
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { Broker } from '../broker/broker.ts';
 import type { Coordinators } from '../coordinators/coordinators.ts';
 import { API_NAMES, APIS, MISSING_APIS, type ApiName } from '../protocol/apis.ts';
@@ -64,7 +63,7 @@ export class Connection {
     this.session = broker.scheduler.host.sessionOf(socket);
     this.clientHost = `/${socket.remoteAddress?.replace(/^::ffff:/, '')}`;
     this.activeAt = broker.scheduler.host.monotonic();
-    if (hasChange(broker.scheduler.host.behaviour, 'kafkaIdleConnections')) this.closeIfIdle();
+    this.closeIfIdle();
     socket.on('close', () => this.cancelIdleCheck?.());
     socket.once('data', (chunk: Buffer) => {
       if (chunk[0] === TLS_HANDSHAKE) this.gap("the brokers do not support TLS. Turn off the client's ssl option");

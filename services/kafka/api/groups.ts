@@ -1,5 +1,4 @@
 /** Routes the requests of group members and admin clients to their coordinators. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../cluster/metadata.ts';
 import type { Group } from '../coordinators/group.ts';
 import type { ErrorName } from '../protocol/errors.ts';
@@ -17,11 +16,8 @@ function groupOf(id: string, { coordinators }: Call): Group | ErrorName {
 async function findCoordinator(key: string, keyType: number, { broker, coordinators }: Call) {
   const topic = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC][keyType];
   if (topic === undefined) return { key, error: 'INVALID_REQUEST' } as const;
-  if (!broker.topics.has(topic)) {
-    // Kafka does not wait for the topic, so the first request finds no coordinator.
-    const creation = autoCreate(broker, topic);
-    if (!hasChange(broker.scheduler.host.behaviour, 'kafkaLateCoordinator')) await creation;
-  }
+  // Kafka does not wait for the topic, so the first request finds no coordinator.
+  if (!broker.topics.has(topic)) void autoCreate(broker, topic);
   const id = coordinators.leaderOf(topic, coordinators.indexOf(topic, key));
   const address = broker.cluster.settings.brokers[id - 1];
   if (address === undefined) return { key, error: 'COORDINATOR_NOT_AVAILABLE' } as const;

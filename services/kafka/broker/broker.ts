@@ -1,5 +1,4 @@
 /** One incarnation of a broker: its copy of the metadata, its replicas, and its links to the controller and its peers. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { CallError } from '../../../sim/index.ts';
 import type { ServerHost } from '../../../programs/hosting/host.ts';
 import { NO_METADATA, type Cluster } from '../cluster/cluster.ts';
@@ -115,8 +114,7 @@ export class Broker implements PartitionOwner, ReplicationMethods {
 
   /** Returns undefined until the broker has a block of ids. The first call requests one from the controller. */
   newProducerId(): number | undefined {
-    if (this.hasProducerIds || !hasChange(this.scheduler.host.behaviour, 'kafkaProducerIdBlocks'))
-      return this.cluster.nextProducerId++;
+    if (this.hasProducerIds) return this.cluster.nextProducerId++;
     void this.controller
       .call('allocateProducerIds', {}, PEER_TIMEOUT)
       .then((block) => (this.hasProducerIds ||= block !== undefined));

@@ -8,7 +8,6 @@
  *
  * Simplification: one process stands for the quorum, and its metadata survives every fault.
  */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { Outcome } from '../protocol/errors.ts';
 import { SECOND, type Cancel, type Scheduler } from '../runtime/scheduler.ts';
 import { allowsUncleanElection, isAlive, keyOf, minIsrOf, NO_LEADER } from './metadata.ts';
@@ -124,7 +123,7 @@ export class Controller implements ControllerMethods {
 
   /** Whether a broker's session blocks the registration of its next incarnation. */
   private hasSession(broker: BrokerState): boolean {
-    return broker.incarnation > 0 && broker.isAlive && hasChange(this.scheduler.host.behaviour, 'kafkaBrokerSessions');
+    return broker.incarnation > 0 && broker.isAlive;
   }
 
   private register(broker: BrokerState, { incarnation, cleanAfter }: Heartbeat): void {

@@ -2,7 +2,6 @@
  * The transactions of one partition of `__transaction_state`, while this broker leads it (KIP-98). The coordinator
  * commits its decision to that log, and then writes a marker to each partition. A successor finishes what it has begun.
  */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { Request, Response } from '../protocol/apis.ts';
 import type { Marker, ProducerIdentity } from '../protocol/batch.ts';
 import type { ErrorName } from '../protocol/errors.ts';
@@ -71,14 +70,13 @@ export class TransactionShard {
     if (timeoutMs <= 0 || timeoutMs > MAX_TIMEOUT_MS) return { error: 'INVALID_TRANSACTION_TIMEOUT' };
     const known = this.entries.get(transactionalId);
     if (known?.state === 'Prepare') return { error: 'CONCURRENT_TRANSACTIONS' };
-    const isLegacy = !hasChange(this.journal.scheduler.host.behaviour, 'kafkaEpochFencing');
     if (known !== undefined && request.producerId >= 0) {
       const isStale = ![known.producerEpoch, known.renewedEpoch].includes(renewedEpoch);
-      if (request.producerId !== known.producerId || (isStale && (known.state !== 'Ongoing' || isLegacy)))
+      if (request.producerId !== known.producerId || (isStale && known.state !== 'Ongoing'))
         return { error: 'PRODUCER_FENCED' };
     }
     if (known?.state === 'Ongoing') {
-      const error = await this.commit(this.fence(known, isLegacy ? renewedEpoch : -1));
+      const error = await this.commit(this.fence(known));
       return { error: error === 'NONE' ? 'CONCURRENT_TRANSACTIONS' : error };
     }
     const producer =
@@ -138,8 +136,8 @@ export class TransactionShard {
     return this.put({ ...entry, state: 'Prepare', decision: `${leaderEpoch}.${log.end}` });
   }
 
-  private fence(entry: TransactionEntry, renewedEpoch = -1): ErrorName {
-    return this.decide({ ...entry, isCommit: false, producerEpoch: entry.producerEpoch + 1, renewedEpoch });
+  private fence(entry: TransactionEntry): ErrorName {
+    return this.decide({ ...entry, isCommit: false, producerEpoch: entry.producerEpoch + 1, renewedEpoch: -1 });
   }
 
   /** Starts what a state requires: the timeout of an open transaction, or the markers of a decided one. */
@@ -157,11 +155,7 @@ export class TransactionShard {
       this.timeouts.set(transactionalId, cancel);
     };
     const left = Math.min(timeoutMs, startedAtMs + timeoutMs - journal.scheduler.wallMs) * MILLISECOND;
-    expireAfter(
-      !hasChange(journal.scheduler.host.behaviour, 'kafkaTransactionSweep')
-        ? left
-        : this.untilSweepAfter(Math.max(0, left)),
-    );
+    expireAfter(this.untilSweepAfter(Math.max(0, left)));
   }
 
   /** A broker looks for expired transactions periodically from its start. Until then, their producers can still commit. */

@@ -3,7 +3,6 @@ import type * as Net from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { commitHolders } from '../../../programs/calls/commit-holders.ts';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { acceptTls } from '../../base/accept-tls.ts';
 import { ADMIN } from '../cluster/configuration.ts';
 import type { LockWait, Login, BackendStep } from '../engine/engine.ts';
@@ -76,7 +75,7 @@ export class Server implements Postmaster<Session>, Listener {
         this.event(() => this.#shutDown()),
       );
     this.event(() => {
-      const isImmediate = database.memberOf(host) === undefined || !hasChange(host.behaviour, 'postgresStartUpTime');
+      const isImmediate = database.memberOf(host) === undefined;
       const delay = database.restart === 'shutdown' ? START_UP.clean : START_UP.recovery;
       database.boot(host);
       if (database.config.kind === 'pglite')
@@ -277,11 +276,7 @@ export class Server implements Postmaster<Session>, Listener {
     if (replicates || user === ADMIN)
       return void socket.end(fatalMessage('28000', `role "${user}" is not permitted to log in`));
     const { names } = this.database;
-    const session = new Session(
-      this,
-      socket,
-      this.#isStandby ? standbyLogin(login, !hasChange(this.host.behaviour, 'postgresStandbyLogin')) : login,
-    );
+    const session = new Session(this, socket, this.#isStandby ? standbyLogin(login) : login);
     this.database.memberOf(this.host).backends.add(session.pid);
     this.sessions.set(session.pid, session);
     const isReserved = this.sessions.size > this.database.config.maxConnections - RESERVED_CONNECTIONS;

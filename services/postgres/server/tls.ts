@@ -4,7 +4,6 @@
  */
 import type { Socket } from 'node:net';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { warning, type Warning } from '../../../sim/base/warning.ts';
 
 const clientOf = (host: ServiceHost, socket: Socket): string => host.sessionOf(socket).replace(/:\w+$/, '');
@@ -14,7 +13,6 @@ export class TlsPolicy {
   readonly #started = new Set<string>();
 
   accepts(host: ServiceHost, socket: Socket): boolean {
-    if (!hasChange(host.behaviour, 'postgresTls')) return false;
     const client = clientOf(host, socket);
     if (!host.thread.machine.runsWebAssembly(client)) return true;
     this.#declined.add(client);

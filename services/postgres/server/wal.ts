@@ -5,15 +5,12 @@
 import type * as Fs from 'node:fs';
 import { deviceOf, type Storage } from '../../../programs/os/files/storage.ts';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { Member } from './database.ts';
 
 const FILE = '/tmp/pg_wal';
 const RECORD = 'c';
 
-/** In a repro of 0.3.0, a full disk fails the WAL instead of the tables. */
-export const isOutOfSpace = ({ behaviour, ctx }: ServiceHost): boolean =>
-  hasChange(behaviour, 'postgresFullDisk') && deviceOf({ disk: ctx.disk } as Storage).isFull();
+export const isOutOfSpace = ({ ctx }: ServiceHost): boolean => deviceOf({ disk: ctx.disk } as Storage).isFull();
 
 export class Wal {
   readonly #fs: typeof Fs;

@@ -13,19 +13,19 @@ const HOT_STANDBY = 'in_hot_standby';
 /** The client sees custom settings in place of these. */
 const SHOWN = [READ_ONLY, HOT_STANDBY];
 
-/** The setting that turns on the guards in function bodies. Runs that repeat those of earlier versions lack it. */
+/** The setting that turns on the guards in function bodies. */
 export const IN_RECOVERY = 'orrery.in_recovery';
 
 export const isStandbyLogin = ({ parameters }: Login): boolean => parameters[customName(HOT_STANDBY)] === 'on';
 
-export const standbyLogin = ({ parameters, password }: Login, isLegacy = false): Login => ({
+export const standbyLogin = ({ parameters, password }: Login): Login => ({
   password,
   parameters: {
     ...parameters,
     [customName(HOT_STANDBY)]: 'on',
     [customName(READ_ONLY)]: parameters[READ_ONLY] ?? 'off',
     [READ_ONLY]: 'on',
-    ...(!isLegacy && { [IN_RECOVERY]: 'on' }),
+    [IN_RECOVERY]: 'on',
   },
 });
 

@@ -1,5 +1,4 @@
 /** A server's snapshots and AOF: recovery at the start, save points, and the commands that control them. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { involves } from '../core/admission.ts';
 import { NO_KEYS, type CommandTable, type Handler } from '../core/command.ts';
 import type { RedisServer } from '../core/server.ts';
@@ -87,10 +86,7 @@ export class Persistence {
     const text = this.setup.folder.read(file) ?? '';
     const { position, length } = load(server, text);
     this.saved = server.stats.changes;
-    const isStrict =
-      file === AOF &&
-      !server.config.isOn('aof-load-truncated') &&
-      hasChange(server.host.behaviour, 'redisTruncatedAof');
+    const isStrict = file === AOF && !server.config.isOn('aof-load-truncated');
     if (length < text.length && isStrict) {
       server.host.log(`Unexpected end of file reading the append only file ${AOF}, and aof-load-truncated is off`);
       this.setup.exit(1);

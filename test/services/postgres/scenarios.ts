@@ -91,7 +91,6 @@ const GROWING = ['create table t (n int)', 'insert into t values (1)', 'select f
 
 export const overTimeout = running(['set statement_timeout = 1', HEAVY]);
 export const withinTimeout = running(["set statement_timeout = '1h'", HEAVY]);
-export const growing = running(GROWING);
 export const growingEmbedded = running(GROWING, 'pglite');
 
 const loggingIn =
