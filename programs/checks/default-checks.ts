@@ -1,5 +1,4 @@
 /** The checks that apply to all programs. They read the machines when the run has ended, and so never change it. */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { warning, type Warning } from '../../sim/base/warning.ts';
 import {
   DEFAULT_CHECKS,
@@ -16,7 +15,6 @@ import { hasSessions, type EndedRun, type Finding, type Problem } from './ended-
 import { experimentSettingsFrom, proofVerdicts } from './experiments.ts';
 import { findHang } from './hangs.ts';
 import { findLeak } from './leaks.ts';
-import { findLegacyPartialWrites } from './legacy-partial-writes.ts';
 import type { CheckSettings } from './options.ts';
 import { findStall } from './progress.ts';
 import { findLostResources } from './resources.ts';
@@ -40,13 +38,6 @@ const CHECKS: readonly DefaultCheck[] = [
 ];
 
 const SESSION_CHECKS: readonly DefaultCheck[] = [
-  {
-    option: 'partialWrites',
-    check: 'no request leaves a partial write',
-    kind: 'always',
-    find: findLegacyPartialWrites,
-    code: 'partial-write',
-  },
   { option: 'routes', check: 'routes work again after the faults', kind: 'eventually', find: findBrokenRoute },
   {
     option: 'resources',
@@ -65,7 +56,7 @@ const SESSION_CHECKS: readonly DefaultCheck[] = [
 ];
 
 /** A broken route is a mere symptom if one of these checks is violated. */
-const CAUSES: readonly Option[] = ['hangs', 'leaks', 'partialWrites'];
+const CAUSES: readonly Option[] = ['hangs', 'leaks'];
 
 /** The kind of violation, as a search determines it. */
 const wayOf = ({ kind, subject }: Pick<Problem, 'kind' | 'subject'>): string =>
@@ -137,11 +128,8 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
           clients,
         };
         const isJudged = hasSessions(run) && [...cluster.running.values()].every(({ gap }) => gap === undefined);
-        // A repro of 0.3.0 or earlier keeps its verdicts.
-        const isDefault = !hasOwnChecks && hasChange(world.behaviour, 'defaultChecksFail');
-        const verdicts = new Map(
-          [...CHECKS, ...(isJudged ? SESSION_CHECKS : [])].map((one) => [one.option, evaluate(run, one, isDefault)]),
-        );
+        const checks = [...CHECKS, ...(isJudged ? SESSION_CHECKS : [])];
+        const verdicts = new Map(checks.map((one) => [one.option, evaluate(run, one, !hasOwnChecks)]));
         const isViolated = (option: Option): boolean => verdicts.get(option)?.status === 'violated';
         if (isViolated('routes') && CAUSES.some(isViolated)) verdicts.delete('routes');
         return [...verdicts.values()].flatMap((verdict) => verdict ?? []);

@@ -10,20 +10,19 @@ import { openMailbox } from '../os/base/mailbox.ts';
 import type { EndedRun } from './ended-run.ts';
 import { endOf, exchangesOf, isRead } from './session-requests.ts';
 
-export const MAIL = 'a mail';
+const MAIL = 'a mail';
 /** A statement can still be on its way when its sender dies. */
 const IN_TRANSIT: Micros = 50_000;
 
 /** A partition can deliver a statement this long after its request has failed. */
 const MAX_DELAY: Micros = 30_000_000;
 
-export interface Write {
+interface Write {
   /** Such as `INSERT INTO users`. */
   readonly name: string;
   readonly at: Micros;
   /** False if it changed no row, or if a crash may have undone it. */
   readonly isCertain: boolean;
-  readonly text: () => string;
   /** The requests that may have caused it. */
   readonly owners: readonly Exchange[];
 }
@@ -31,7 +30,7 @@ export interface Write {
 export const tableOf = (name: string): string => name.slice(name.lastIndexOf(' ') + 1);
 
 /** Returns the values in a request's JSON or form, by their paths. */
-export function fieldsOf({ request: { body } }: Exchange): ReadonlyMap<string, unknown> {
+function fieldsOf({ request: { body } }: Exchange): ReadonlyMap<string, unknown> {
   if (typeof body !== 'string') return new Map();
   const leaves = (value: unknown, path: string): [string, unknown][] =>
     typeof value === 'object' && value !== null
@@ -45,7 +44,7 @@ export function fieldsOf({ request: { body } }: Exchange): ReadonlyMap<string, u
 }
 
 /** Counts the values of a request that occur in a string, and are too long to do so by chance. */
-export const valuesIn = (text: string, one: Exchange): number =>
+const valuesIn = (text: string, one: Exchange): number =>
   [...fieldsOf(one).values()].filter((value) => typeof value === 'string' && value.length >= 6 && text.includes(value))
     .length;
 
@@ -84,10 +83,10 @@ export class Writes {
     let open: Exchange[] = [];
     this.all = [...rows, ...mail]
       .sort((a, b) => a.at - b.at)
-      .map((effect) => {
+      .map(({ text, ...effect }) => {
         while ((waiting.at(-1)?.start ?? Infinity) <= effect.at) open.push(waiting.pop() as Exchange);
         open = open.filter((one) => effect.at <= endOf(one) + (isServerFailure(one) ? MAX_DELAY : 0));
-        const write = { ...effect, owners: likeliest([...open], effect.at, effect.text) };
+        const write = { ...effect, owners: likeliest([...open], effect.at, text) };
         for (const one of write.owners)
           if (this.owned.get(one)?.push(write) === undefined) this.owned.set(one, [write]);
         return write;
@@ -99,20 +98,15 @@ export class Writes {
     return (this.owned.get(one) ?? []).filter((write) => name === undefined || write.name === name);
   }
 
-  /** Returns the writes that all the successes among these requests have made, with their least number. */
-  usual(requests: readonly Exchange[]): ReadonlyMap<string, number> {
+  /** Returns the names of the writes that all the successes among these requests have made. */
+  usual(requests: readonly Exchange[]): readonly string[] {
     const successes = requests.filter(succeeded);
     const names = new Set(successes.slice(0, 1).flatMap((one) => this.of(one).map(({ name }) => name)));
-    return new Map(
-      [...names].flatMap((name): [string, number][] => {
-        const lists = successes.map((one) => this.of(one, name));
-        const sure = lists.map(
-          (list) => list.filter(({ owners, isCertain }) => owners.length === 1 && (isCertain || name === MAIL)).length,
-        );
-        // Two requests must have made it while no other could have.
-        const count = lists.reduce((least, { length }) => Math.min(least, length), sure.sort((a, b) => b - a)[1] ?? 0);
-        return count === 0 ? [] : [[name, count]];
-      }),
-    );
+    const isSure = ({ name, owners, isCertain }: Write): boolean => owners.length === 1 && (isCertain || name === MAIL);
+    return [...names].filter((name) => {
+      const lists = successes.map((one) => this.of(one, name));
+      // Two requests must have made it while no other could have.
+      return lists.every((list) => list.length > 0) && lists.filter((list) => list.some(isSure)).length >= 2;
+    });
   }
 }

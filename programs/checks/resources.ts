@@ -93,7 +93,7 @@ function isDeliberate(life: Life, peers: readonly Life[], writes: Writes): boole
   const { creation, seen } = life;
   const stored = writes.of(creation).filter(({ isCertain }) => isCertain);
   const usual = writes.usual(peers.filter((one) => one.seen !== undefined).map((one) => one.creation));
-  if (stored.length === 0 || [...usual.keys()].some((name) => writes.of(creation, name).length === 0)) return false;
+  if (stored.length === 0 || usual.some((name) => writes.of(creation, name).length === 0)) return false;
   const isAboutPeer = (one: Exchange): boolean =>
     one.resource?.action !== 'create' && peers.some((peer) => pathOf(peer.creation) === pathOf(one));
   const removes = (name: string): boolean =>
@@ -173,7 +173,7 @@ export function findLostResources(run: EndedRun): Finding {
     );
     const cause = isFinal ? causeOf(run, life, peers) : undefined;
     isUnclear ||= cause === undefined;
-    const isInDatabase = writes.usual(peers.filter(({ seen }) => seen).map(({ creation }) => creation)).size > 0;
+    const isInDatabase = writes.usual(peers.filter(({ seen }) => seen).map(({ creation }) => creation)).length > 0;
     return cause === undefined
       ? []
       : problemOf(

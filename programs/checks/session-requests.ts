@@ -74,8 +74,6 @@ export const hasFaultBetween = ({ view }: EndedRun, from: Micros, to: Micros): b
     ({ at, until }) => at <= to && from <= (until > (view.healedAt ?? Infinity) ? at : until) + AFTERMATH,
   );
 
-export const isDisturbed = (run: EndedRun, one: Exchange): boolean => hasFaultBetween(run, one.start, endOf(one));
-
 /** Returns the status with the message in the body, or the reason why there is no response. */
 export function outcomeText({ status, error = 'timeout', body }: Exchange): string {
   if (status === undefined) return `no response (${error})`;

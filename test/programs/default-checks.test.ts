@@ -30,7 +30,6 @@ const OWN = "always('own', () => true)";
 test.each([
   [{}, ['uncaught error'], 0],
   [{ checks: OWN }, [], 1],
-  [{ legacyTiming: true }, [], 1],
   [{ checks: OWN, defaultChecks: true }, ['uncaught error'], 0],
   [{ checks: OWN, defaultChecks: false }, [], 0],
   [{ defaultChecks: { crashes: false } }, [], 0],

@@ -110,13 +110,10 @@ test.each([
   expect([...new Set(suspects.filter(({ isHarmless }) => !isHarmless).map(({ route }) => route))]).toEqual(routes);
 });
 
-test.each([
-  [true, ['partial write']],
-  [false, []],
-])('with legacyBehaviour %s, a run without experiments finds %j @slow', async (legacyBehaviour, kinds) => {
-  const result = await run('split passwords', { defaultChecks: { serverErrors: false }, legacyBehaviour });
-  expect(kindsOf(result)).toEqual(kinds);
-  expect(result.verdicts.filter(({ check }) => /partial/.test(check))).toHaveLength(kinds.length);
+test('a run without experiments does not check partial writes @slow', async () => {
+  const result = await run('split passwords', { defaultChecks: { serverErrors: false } });
+  expect(kindsOf(result)).toEqual([]);
+  expect(result.verdicts.filter(({ check }) => /partial/.test(check))).toEqual([]);
 });
 
 test.each([
