@@ -12,7 +12,6 @@ import {
   type ComponentRequest,
   type ComponentResponse,
 } from '../base/component-request.ts';
-import { merged } from '../base/merged.ts';
 import { shardIndex, type ShardingRule } from '../hashing/shard-index.ts';
 import { namesOfKeys } from './kv-operations.ts';
 import type { ClientOptions, RequestOf } from './client.ts';
@@ -120,8 +119,8 @@ export function requestMix(options: RequestMixOptions = {}): RequestMix {
       const operation = `${ctx.self.id}${who}-${n}`;
       let payload: ComponentRequest =
         op === 'write' ? { op, key, operation, value: operation } : { op, key, operation };
-      if (priority !== undefined) payload = merged(payload, { priority });
-      if (endpointOf !== undefined) payload = merged(payload, { endpoint: endpointOf(draws) });
+      if (priority !== undefined) payload = { ...payload, priority };
+      if (endpointOf !== undefined) payload = { ...payload, endpoint: endpointOf(draws) };
       const request: RequestOf<ComponentProtocol> =
         op === 'read'
           ? { message: 'ask', payload, f: op, key }

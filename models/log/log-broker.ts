@@ -32,7 +32,6 @@ import {
   type Flow,
   type OptionFields,
 } from '../../sim/internal.ts';
-import { merged } from '../base/merged.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { attempt } from '../base/attempt.ts';
 import type { ClusterMetadata, PartitionMetadata } from './cluster-metadata.ts';
@@ -261,9 +260,10 @@ function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
       const answer =
         brokerEpoch === 0
           ? yield* ctx.call(controller, 'register', { broker, incarnation, intact }, callOptions)
-          : merged(yield* ctx.call(controller, 'heartbeat', { broker, brokerEpoch, answered }, callOptions), {
+          : {
+              ...(yield* ctx.call(controller, 'heartbeat', { broker, brokerEpoch, answered }, callOptions)),
               brokerEpoch,
-            });
+            };
       answered = true;
       ctx.update((state) => {
         state.brokerEpoch = answer.brokerEpoch;

@@ -27,7 +27,6 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/internal.ts';
-import { merged } from '../base/merged.ts';
 import { LockClient, type HeldLock, type LockUse, type LockUser } from '../lease/lock-client.ts';
 import { asRead, type ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
@@ -275,7 +274,7 @@ class Worker {
   }
 
   private *serve(job: Job, ctx: WorkerContext): Flow {
-    const request: ComponentRequest = merged(job.body, { op: 'do', operation: nameOf(job) });
+    const request: ComponentRequest = { ...job.body, op: 'do', operation: nameOf(job) };
     if (this.options.reads === true) yield* this.call(asRead(request), ctx);
     yield* this.work.run(job.id, ctx);
     yield* this.call(request, ctx);

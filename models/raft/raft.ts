@@ -20,7 +20,6 @@
  * servers know the initial configuration.
  */
 import { checkOptions, defineModel, type Actor, type Flow } from '../../sim/internal.ts';
-import { merged } from '../base/merged.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { serveComponentRequest, type StoreOperations } from '../replication/component-requests.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
@@ -61,7 +60,7 @@ export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
 /** Creates a Raft server. An embedded one stores the data of another model. */
 export function raftServer(options: RaftOptions, isEmbedded: boolean): Actor<RaftState, RaftProtocol> {
   checkOptions(options, RAFT_OPTIONS, 'raft');
-  const settings = merged(raftSettings(options), { isEmbedded });
+  const settings = { ...raftSettings(options), isEmbedded };
   const byLeader = leaderForwarder([...settings.nodes.values()], settings.maxWait, otherLeader);
   return defineModel<RaftState, RaftProtocol>({
     role: 'replica',

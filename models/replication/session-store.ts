@@ -6,7 +6,6 @@
  * an indefinite outcome, the overall outcome is indefinite too.
  */
 import { CallError, checkOptions, oneOf, type Flow, type OptionFields } from '../../sim/index.ts';
-import { merged } from '../base/merged.ts';
 import type { Change, ReplicatedKvProtocol } from './command.ts';
 import { updateId, type KvClientContext, type KvResult, type KvStore } from './kv-client.ts';
 import {
@@ -78,12 +77,12 @@ function* read(
 
 function* update(change: Change, seq: number | undefined, settings: Settings, ctx: KvClientContext): Flow<KvResult> {
   if (!isOpened(ctx.state.session)) yield* openSession(settings, ctx);
-  const command = merged(change, updateId(ctx, seq));
+  const command = { ...change, ...updateId(ctx, seq) };
   try {
     const { reply, by } = yield* callLeader(
       settings,
       ctx,
-      (node, deadline, passing) => ctx.call(node, 'update', merged(command, passing), { timeout: deadline }),
+      (node, deadline, passing) => ctx.call(node, 'update', { ...command, ...passing }, { timeout: deadline }),
       isFinal,
     );
     return { applied: reply.applied, by };

@@ -12,7 +12,6 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import { valueAt } from '../../sim/base/collections.ts';
-import { merged } from '../base/merged.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 import { ASIDE_OPTIONS, Aside } from '../cache/cache-aside-core.ts';
 import { ROUTINGS } from '../client/routing.ts';
@@ -115,7 +114,7 @@ export function compileCalls(
     if (!isFurtherShard) callee = id;
     const first = { ...call, ...(times > 1 && filtersOfRepeats(call, where, compiler)), stage, nth: earlier };
     for (let n = 0; n < times; n++)
-      calls.push(merged(first, { isRepeat: n > 0 || isFurtherShard, suffix: n === 0 ? '' : `/${callee}:${n}` }));
+      calls.push({ ...first, isRepeat: n > 0 || isFurtherShard, suffix: n === 0 ? '' : `/${callee}:${n}` });
     sameTarget.push(...calls.slice(-times));
   }
   const candidates = callCandidates(calls, compiler.shardIndex);

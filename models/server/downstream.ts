@@ -4,7 +4,6 @@
  */
 import { CallError } from '../../sim/index.ts';
 import type { CallOptions, Context, Flow, NodeRef, Op, Waitable } from '../../sim/index.ts';
-import { merged } from '../base/merged.ts';
 import type { Aside, AsideState } from '../cache/cache-aside-core.ts';
 import { instanceIndex, preferringCall, rotationStart, type Preference } from '../client/routing.ts';
 import {
@@ -264,7 +263,7 @@ export class Downstream<S extends Guarded> {
     return ctx.forward(
       call.targets[0] as NodeRef,
       messageOf(call, served),
-      passed ? payload : merged(payload as object, { within: timeout }),
+      passed ? payload : { ...(payload as object), within: timeout },
       options,
     );
   }
@@ -432,7 +431,7 @@ function passedOn({ payload: given, nth }: Call, { asked }: Served, own: object)
   if (!asked) return payload ?? own;
   const { operation } = own as Partial<ComponentRequest>;
   const named = nth > 0 && operation !== undefined ? { operation: `${operation}/${nth}` } : {};
-  return payload === undefined && nth === 0 ? own : merged(merged(own, named), payload as object);
+  return payload === undefined && nth === 0 ? own : { ...own, ...named, ...(payload as object) };
 }
 
 /** Counts the calls of one group. Calls that share a count could each get the same target every time. */

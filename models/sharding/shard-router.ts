@@ -23,7 +23,6 @@ import {
   type NodeRef,
   type Op,
 } from '../../sim/internal.ts';
-import { merged } from '../base/merged.ts';
 import type { StoredValue } from '../replication/command.ts';
 import type { Addressed, MapProtocol, RouterProtocol, ShardProtocol } from './shard-protocol.ts';
 import { shardOf, type Sharding, type ShardMap } from './sharding.ts';
@@ -104,12 +103,12 @@ export function shardRouter<C>(options: ShardRouterOptions<C>): Actor<RouterStat
       read: ({ key }, ctx) =>
         routed(settings, ctx, () => {
           const [server, address] = placeOf(key, settings, ctx);
-          return ctx.call(server, 'read', merged(address, { key }), settings);
+          return ctx.call(server, 'read', { ...address, key }, settings);
         }),
       update: (command, ctx) =>
         routed(settings, ctx, () => {
           const [server, address] = placeOf(command.key, settings, ctx);
-          return ctx.call(server, 'update', merged(address, { command }), settings);
+          return ctx.call(server, 'update', { ...address, command }, settings);
         }),
       *scan(_request, ctx) {
         const parts = yield* routed(settings, ctx, () => scanAll(settings, ctx));

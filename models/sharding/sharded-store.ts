@@ -9,7 +9,6 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/internal.ts';
-import { merged } from '../base/merged.ts';
 import type { Change, StoredValue } from '../replication/command.ts';
 import { updateId, type KvClientContext, type KvResult, type KvStore } from '../replication/kv-client.ts';
 import type { RouterProtocol } from './shard-protocol.ts';
@@ -65,6 +64,6 @@ function* update(
   { router, deadline }: Settings,
   ctx: KvClientContext,
 ): Flow<KvResult> {
-  const { applied } = yield* ctx.call(router, 'update', merged(change, updateId(ctx, seq)), { timeout: deadline });
+  const { applied } = yield* ctx.call(router, 'update', { ...change, ...updateId(ctx, seq) }, { timeout: deadline });
   return { applied, by: router };
 }
