@@ -113,8 +113,23 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     name: 'stale-append-accepted',
     bug: 'A replica takes entries without comparing the term of their primary with its own.',
     file: SHIPPING,
-    find: "if (stale && (isFenced(settings, ctx) || state.role === 'primary')) {",
-    replace: "if (stale && state.role === 'primary') {",
+    find: `  if (isStale(state, message, settings, ctx)) {
+    answer(state, message, undefined, settings, ctx);
+    return;
+  }
+  if (message.term > state.term) followTerm(state, message.term, settings, ctx);
+  becomeReplica(state, message.primary, settings, ctx);
+  state.heardAt = ctx.clock.monotonic;
+`,
+    replace: `  if (!isStale(state, message, settings, ctx)) {
+    if (message.term > state.term) followTerm(state, message.term, settings, ctx);
+    becomeReplica(state, message.primary, settings, ctx);
+    state.heardAt = ctx.clock.monotonic;
+  } else if (state.role === 'primary') {
+    answer(state, message, undefined, settings, ctx);
+    return;
+  }
+`,
     profile: 'crashes',
     property: 'state-machine safety',
   },

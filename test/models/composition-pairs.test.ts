@@ -81,7 +81,7 @@ const BACKS = {
   },
   'a chat'(world) {
     const { chats, uploads, devices } = models.chat(world, { users: { ann: 0, bob: 1 } });
-    const payload = { stream: '1', operation: 'open', command: { sideEffects: 'open', members: ['ann', 'bob'] } };
+    const payload = { stream: '1', operation: 'open', command: { does: 'open', members: ['ann', 'bob'] } };
     const workload = models.openLoop({ gap: '1ms', operations: 1 });
     const host = models.client({ target: chats, workload, operation: () => ({ message: 'command', payload }) });
     world.node('host', { actor: host });
@@ -100,7 +100,7 @@ function played(fronts, back, asked = { sideEffects: true }) {
     (behind, front, i) => FRONTS[front]((name, actor) => world.node(`${name}-${i}`, { actor }), behind),
     built.node,
   );
-  const { operation, outcome } = models.asks({ keys: ['1'], users: 1_000, ...asked });
+  const { operation, outcome } = models.requestMix({ keys: ['1'], users: 1_000, ...asked });
   const withValue = (...given) => {
     const request = operation(...given);
     return built.value === undefined ? request : { ...request, payload: { ...request.payload, value: built.value } };
