@@ -1,6 +1,5 @@
 /** The HTTP load generator. It uses Node's own client on its machine. */
 import type * as Http from 'node:http';
-import { hasChange } from '../sim/base/behaviour.ts';
 import { checkOptions, ConfigError, type Invocation, type OptionFields } from '../sim/index.ts';
 import type { World } from '../sim/internal.ts';
 import { checkHar, readRecording, recordedSettings, useRecording, type Recording } from './clients/har/recording.ts';
@@ -169,8 +168,7 @@ function sessionLoad(options: HttpLoadOptions, client: ClientSettings): LoadGene
       driver(world, name) {
         if (recording !== undefined) useRecording(world, recording);
         credentialMasker(world, name)([client.targets, options.headers, options.login, options.steps, options.values]);
-        const isLegacy = !hasChange(world.behaviour, 'exploration');
-        const Usual = settings.explore && !isLegacy ? ExploringEngine : SessionEngine;
+        const Usual = settings.explore ? ExploringEngine : SessionEngine;
         const Engine = world.experiment === undefined ? Usual : ExperimentEngine;
         return new Engine(settings, schedule, world, name, folder);
       },

@@ -60,7 +60,6 @@ export function layoutOf<P extends object>(
         ...origin,
         name: key,
         saved: origin.saved?.get(key),
-        behaviour: world.behaviour,
         environments: Object.values(given).map((other) => ({
           ...(other as { readonly env?: object } | undefined)?.env,
         })),

@@ -70,7 +70,7 @@ export function settingsFrom(
   machines: KnownMachines,
   builtIn: Readonly<Record<string, string | readonly string[]>>,
   epoch: number = epochFrom(given),
-): Omit<Settings, 'behaviour'> {
+): Settings {
   const { names = {}, idleTimeout } = given;
   return {
     epoch,

@@ -1,5 +1,4 @@
 /** Adds a machine for each program to a scenario's world. */
-import { hasChange } from '../sim/base/behaviour.ts';
 import {
   checkOptions,
   ConfigError,
@@ -149,9 +148,8 @@ function addMachines(
   const names = [...layout.machines.keys()];
   const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
   const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
-  // Orrery 0.4.0 ran containers as plain machines, and its repros keep their verdicts.
-  const isPlain = layout.origin.isSetup === true || !hasChange(world.behaviour, 'containers');
-  const containers = new Containers(world, containersFrom(isPlain ? {} : (options.containers ?? {}), layout.machines));
+  const isSetup = layout.origin.isSetup === true;
+  const containers = new Containers(world, containersFrom(isSetup ? {} : (options.containers ?? {}), layout.machines));
   const plain = new Map(placed.map(({ name, program }) => [name, secretsOf(world).watching(program)]));
   const programs = Object.fromEntries(placed.map(({ name }) => [name, containers.programOf(name, plain)]));
   const watcherOf = callLogWatchers(world as World, addresses) ?? trafficWatchers(world, addresses);
@@ -165,7 +163,6 @@ function addMachines(
     settings: {
       ...settingsFrom(options, layout.known, layout.names, layout.origin.epoch),
       successorOf: successorsIn(layout),
-      behaviour: world.behaviour,
       containers: containers.network,
     },
     volumes: new Map(),
@@ -175,11 +172,7 @@ function addMachines(
   };
   const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
   const groupOf = groupsIn(layout);
-  const checks = defaultChecks(
-    world,
-    cluster,
-    checkSettingsFrom(layout.origin.isSetup !== true && options.defaultChecks),
-  );
+  const checks = defaultChecks(world, cluster, checkSettingsFrom(!isSetup && options.defaultChecks));
   const servers = [...layout.machines.values()].flatMap((entry) => ('server' in entry ? entry.server : []));
   for (const { name, node, adapt } of placed) {
     const actor = {

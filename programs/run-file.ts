@@ -14,10 +14,7 @@ import { requireNode } from '../sim/base/runtime.ts';
 import { inBuild } from './os/base/in-build.ts';
 import { NODE_FLAGS } from './node/realm/internals.ts';
 
-export interface RunFileOptions extends Pick<
-  RunOptions,
-  'params' | 'faults' | 'noise' | 'record' | 'legacyPrograms' | 'legacyTiming'
-> {
+export interface RunFileOptions extends Pick<RunOptions, 'params' | 'faults' | 'noise' | 'record'> {
   /**
    * The seed of the run.
    * @defaultValue The scenario's own seed.
@@ -37,8 +34,6 @@ const OPTIONS: OptionFields<RunFileOptions> = {
   faults: true,
   noise: true,
   record: true,
-  legacyPrograms: true,
-  legacyTiming: true,
 };
 
 /** The response of the worker thread (cli/run/file-worker.ts). */

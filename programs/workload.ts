@@ -1,6 +1,5 @@
 /** Builds the scenario of a ready-made workload around the user's adapter. */
 import { basename, resolve } from 'node:path';
-import { hasChange } from '../sim/base/behaviour.ts';
 import {
   ConfigError,
   defineScenario,
@@ -37,10 +36,7 @@ import(${JSON.stringify(`./${encodeURIComponent(basename(adapter))}`)})
 ${NO_SOURCE}
 `;
 
-const driving = (
-  { driver }: Role,
-  run: Pick<Client, 'plan' | 'now' | 'unique' | 'contention' | 'hasBursts'>,
-): Recording => ({
+const driving = ({ driver }: Role, run: Pick<Client, 'plan' | 'now' | 'unique' | 'contention'>): Recording => ({
   module(file, exports, recorder) {
     if (!file.endsWith(ENTRY)) return;
     let isRestarting = run.now() > 0;
@@ -73,8 +69,7 @@ function programsOf(options: WorkloadOptions, plan: Plan, folder: string, world:
   const main = adapter + ENTRY;
   let last = 0;
   const contention = { hasTokens: false, hasOverrun: false, heldUntil: 0 };
-  const hasBursts = hasChange(world.behaviour, 'workloadBursts');
-  const run = { plan, contention, hasBursts, now: () => world.now, unique: () => ++last };
+  const run = { plan, contention, now: () => world.now, unique: () => ++last };
   const programOf = (role: Role): ProgramOptions => {
     if (Object.hasOwn(options.machines, role.name))
       throw new ConfigError('workload.machines', role.name, 'another name, because the workload adds this machine');

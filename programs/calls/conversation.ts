@@ -2,7 +2,6 @@
  * Turns the cleartext of one TCP connection into steps of both machines. Each write is decoded once. Its messages are
  * reported for the writer at once, and for the other end when its program has read that far.
  */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import type { World } from '../../sim/internal.ts';
 import { PREFACE } from '../os/protocols/http2/frames.ts';
 import type { Tap } from '../os/network/network.ts';
@@ -156,9 +155,7 @@ export class Conversation implements Messages {
   }
 
   upgraded(webSocket?: WebSocketUpgrade): void {
-    const { behaviour } = this.requests.from.world;
-    // The faults of an older repro count the steps that its release saw.
-    if (webSocket === undefined || (!this.isLogged && !hasChange(behaviour, 'webSocketSteps'))) {
+    if (webSocket === undefined) {
       this.decoder = new OpaqueDecoder(this, this.port);
       return;
     }

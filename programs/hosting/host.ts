@@ -1,5 +1,4 @@
 /** What one process of a service can use of its machine. */
-import type { Behaviour } from '../../sim/base/behaviour.ts';
 import type { Context } from '../../sim/index.ts';
 import type { ProgramState } from '../os/machine/state.ts';
 import type { Thread } from '../node/runtime/thread.ts';
@@ -18,7 +17,6 @@ export interface ServiceRequest {
 export interface ServerHost {
   /** The machine's host name. */
   readonly name: string;
-  readonly behaviour: Behaviour;
   /** Returns the machine's own version of one of Node's modules, such as `net`, `fs` or `http`. */
   require<T>(id: string): T;
   /** Returns the machine's wall clock, in microseconds since 1970. */

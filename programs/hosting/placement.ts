@@ -64,7 +64,6 @@ const hostOf = (
   watch: ErrorWatch,
   nameOf: (address: string) => string | undefined,
 ): ServiceHost => ({
-  behaviour: thread.machine.settings.behaviour,
   thread,
   ctx,
   gap,

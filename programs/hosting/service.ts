@@ -1,5 +1,4 @@
 /** The interface between `machines()` and a service, such as `redis()`, which consists of one or more machines. */
-import type { Behaviour } from '../../sim/base/behaviour.ts';
 import type { Warning } from '../../sim/base/warning.ts';
 import type { NodeOptions, Replicated, Verdict } from '../../sim/index.ts';
 import type { ReadableDatabase } from '../clients/load/databases.ts';
@@ -49,7 +48,6 @@ export interface ServicePlace {
   readonly isSetup?: boolean;
   /** The result of `save` after the last set-up step. Runs share it, so it must not be changed. */
   readonly saved?: unknown;
-  readonly behaviour: Behaviour;
   /** The environment variables of each program. */
   readonly environments?: readonly Readonly<Record<string, unknown>>[];
   /** Returns the time of the run in microseconds. */

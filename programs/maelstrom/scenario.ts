@@ -80,7 +80,7 @@ function place(world: World, plan: Plan, program: Program): Test {
     programs: byNode((id): Program => ({ ...program, onStdout: (line) => nodes[id]?.printed(line), isAbandoned })),
     addresses: byNode((_, i) => `10.0.0.${i + 1}`),
     nodes: byNode((id): NodeRef<ProgramProtocol> => world.ref(id)),
-    settings: { epoch: EPOCH, names: new Map(), idleTimeouts: new Map(), behaviour: world.behaviour },
+    settings: { epoch: EPOCH, names: new Map(), idleTimeouts: new Map() },
     runtime,
     running: new Map(),
     watcherOf: () => undefined,

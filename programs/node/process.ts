@@ -49,12 +49,7 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
     this.program = program;
     this.pid = pid;
     this.startedAt = platform.host.monotonic();
-    this.output = new Output(
-      platform.host,
-      program,
-      this.cause,
-      platform.host.keepsCompiledLines === true ? undefined : this.sourceLines,
-    );
+    this.output = new Output(platform.host, program, this.cause, this.sourceLines);
     const start: ThreadStart = {
       program,
       ended: (code, why) => this.end(code, why),

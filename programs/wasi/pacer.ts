@@ -37,7 +37,6 @@ export function callKindOf(name: string): CallKind {
 export class Pacer {
   /** The sum of the pauses of a busy-wait since the program last waited by itself. */
   spun = 0;
-  private readonly isLegacy: boolean;
   private left = FREE_CALLS;
   private hasTransferred = false;
   private step = 0;
@@ -54,11 +53,6 @@ export class Pacer {
   /** The step until which some goroutine does new work. */
   private worksUntil = 0;
 
-  /** In a repro of 0.3.0, every busy program is considered to poll. */
-  constructor(isLegacy: boolean) {
-    this.isLegacy = isLegacy;
-  }
-
   /** Counts a call, and returns the time for which the program must pause before it, or 0. */
   charge(kind: CallKind): number {
     this.callsInSlice++;
@@ -74,7 +68,7 @@ export class Pacer {
     if (this.callsInSlice < MANY_CALLS) {
       this.cost += TIME.slice;
       // The host needs as long for such a slice as for many calls.
-      if (this.spun > 0 && !this.isLegacy) this.left -= MANY_CALLS;
+      if (this.spun > 0) this.left -= MANY_CALLS;
     }
     this.callsInSlice = 0;
     let place = this.places.get(stackPointer);
@@ -101,7 +95,6 @@ export class Pacer {
     this.left = CALLS_PER_STEP;
     this.hasTransferred = false;
     this.cost = 0;
-    if (this.isLegacy) return hasTransferred ? SHORTEST : this.spin();
     if (this.step % RETENTION === 0)
       for (const [key, { step }] of this.places) if (this.step - step > RETENTION) this.places.delete(key);
     if (hasTransferred) return this.pay(cost);

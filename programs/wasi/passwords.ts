@@ -1,5 +1,4 @@
 /** The calls with which Go's bcrypt and argon2 use the host's cached hashes. They decline unusual input. */
-import { hasChange } from '../../sim/base/behaviour.ts';
 import { nextSalt, passwordHash } from '../os/passwords/hashing.ts';
 import { ERRNO } from './abi.ts';
 import type { Call, WasiContext } from './descriptor.ts';
@@ -12,7 +11,6 @@ const NONE = new Uint8Array();
 type Range = [number, number];
 
 export function passwordCalls({ memory, machine }: WasiContext): Readonly<Record<string, Call>> {
-  const isLegacy = !hasChange(machine.settings.behaviour, 'wasmPasswordHashes');
   const read = (...range: Range): Uint8Array => new Uint8Array(memory.range(...range));
   const write = (name: string, result: Buffer, ...range: Range): number => {
     const salts =
@@ -22,15 +20,15 @@ export function passwordCalls({ memory, machine }: WasiContext): Readonly<Record
     return 0;
   };
   return {
-    salt: (...out: Range) => (isLegacy ? ERRNO.ENOSYS : write('bcrypt', nextSalt({ machine }), ...out)),
+    salt: (...out: Range) => write('bcrypt', nextSalt({ machine }), ...out),
     bcrypt(...[key, keySize, salt, saltSize, costFactor, ...out]: [...Range, ...Range, number, ...Range]) {
-      if (isLegacy || saltSize !== BCRYPT_SALT) return ERRNO.ENOSYS;
+      if (saltSize !== BCRYPT_SALT) return ERRNO.ENOSYS;
       const password = Buffer.alloc(BCRYPT_KEY, Buffer.concat([read(key, keySize)], keySize + 1));
       return write('bcrypt', passwordHash({ password, salt: read(salt, saltSize), costFactor }), ...out);
     },
     argon2(...args: [...Range, ...Range, 0 | 1 | 2, number, number, number, ...Range]) {
       const [key, keySize, salt, saltSize, type, t, m, p, out, hashLength] = args;
-      if (isLegacy || saltSize < 8 || hashLength < 4 || t < 1 || p < 1 || m < 8 * p || m > 2 ** 20) return ERRNO.ENOSYS;
+      if (saltSize < 8 || hashLength < 4 || t < 1 || p < 1 || m < 8 * p || m > 2 ** 20) return ERRNO.ENOSYS;
       const bytes = { password: read(key, keySize), salt: read(salt, saltSize), secret: NONE, data: NONE };
       return write('argon2', passwordHash({ type, version: 0x13, ...bytes, m, t, p, hashLength }), out, hashLength);
     },

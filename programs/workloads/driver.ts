@@ -22,8 +22,6 @@ export interface Client {
   readonly plan: Plan;
   readonly adapter: Adapter;
   readonly contention: Contention;
-  /** False for the repros of earlier releases. */
-  readonly hasBursts: boolean;
   readonly begin: Recorder['begin'];
   /** Returns the time of the run, which restarts and clock faults do not affect. */
   now(): Micros;
@@ -74,12 +72,12 @@ async function call(
   }
 }
 
-function msUntilBurst({ plan, now, hasBursts }: Client): number {
+function msUntilBurst({ plan, now }: Client): number {
   // A short load phase has a burst too.
   const period = Math.min(BURST_PERIOD * plan.interval, Math.floor(0.7 * plan.loadUntil));
   // A timer can fire up to a millisecond early, and must not find its own burst again.
   const at = (Math.floor((now() + ms(1)) / period) + 1) * period;
-  return hasBursts && at > LOAD_FROM && at < plan.loadUntil ? (at - now()) / 1_000 : Infinity;
+  return at > LOAD_FROM && at < plan.loadUntil ? (at - now()) / 1_000 : Infinity;
 }
 
 /**

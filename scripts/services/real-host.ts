@@ -1,7 +1,6 @@
 /** Runs one of Orrery's servers on the real machine, so that tests can compare it with the original. */
 import { createRequire } from 'node:module';
 import type { ServerHost, ServiceRequest } from '../../programs/hosting/host.ts';
-import { Behaviour } from '../../sim/base/behaviour.ts';
 
 const UNREPORTED: ServiceRequest = { waits() {}, resumes() {}, ends() {} };
 
@@ -10,7 +9,6 @@ export function realHost(gap: ServerHost['gap'] = () => {}): ServerHost {
   const require = createRequire(import.meta.url);
   return {
     name: 'localhost',
-    behaviour: Behaviour.current,
     require: <T>(id: string): T => require(`node:${id}`) as T,
     wall: () => Math.floor((performance.timeOrigin + performance.now()) * 1_000),
     monotonic: () => Math.floor(performance.now() * 1_000),

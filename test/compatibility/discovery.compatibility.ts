@@ -33,8 +33,6 @@ test('hono: the routes of a mounted application are reported as unknown', async 
   expect(diagnostics.filter(({ code }) => code === 'unknown-routes').map(({ subject }) => subject)).toEqual([
     '/api/v1/old',
   ]);
-  const old = await simulate(FOLDER, 'setups.ts#hono', { duration: '20s', sequences: 'explore', behaviour: 7 });
-  expect(old.diagnostics.map(({ code }) => code)).not.toContain('unknown-routes');
 }, 120_000);
 
 test('zod, joi, yup, express-validator, multer, fastify: requests follow the schema of the validator', async () => {

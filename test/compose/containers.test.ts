@@ -48,8 +48,6 @@ test('a restart policy decides which exits are followed by a start, and how ofte
   const { lines } = await run(planned, { duration: '2s', faults: [crash({ node: 'done', at: '1s', for: '100ms' })] });
   const starts = planned.entries.map(({ name }) => [name, lines(name).length]);
   expect(Object.fromEntries(starts)).toEqual({ done: 1, limited: 3, deployed: 2, always: 5, never: 1, seed: 4 });
-  const old = await run(plan({ done: { run: exits(0), restart: 'on-failure' } }), { legacyBehaviour: true });
-  expect(old.lines('done').length).toBeGreaterThan(1);
 }, 30_000);
 
 test('containers see the same files in a volume, at their own paths, and nothing else of each other', async () => {
@@ -309,13 +307,13 @@ test.each([
 );
 
 /** Runs `script`, kills its container after a second, and starts it again. */
-async function restarted(script, steps, { web = '', ...options } = {}) {
+async function restarted(script, steps, { web = '' } = {}) {
   const sources = Object.entries({ ...steps, 'web.js': `${web}\nconsole.log('web'); ${IDLE}` });
   const files = Object.fromEntries(sources.map(([name, text]) => [name, `const fs = require('fs');\n${text}`]));
   const api = { build: '.', restart: 'always', volumes: ['vol:/v'], entrypoint: ['sh', '-c', script] };
   const planned = plan({ api }, { files, volumes: { vol: null } });
   const faults = [kill({ node: 'api', at: '1s', for: '100ms' })];
-  const result = await run(planned, { duration: '2s', faults, ...options });
+  const result = await run(planned, { duration: '2s', faults });
   return { result, lines: result.lines, notes: planned.notes.join('\n') };
 }
 
@@ -329,8 +327,6 @@ test('a restart repeats the programs of the entry script @slow', async () => {
   const looping = await restarted('node prep.js && exec node web.js', prep);
   expect(looping.lines('api').filter((line) => line === 'web')).toEqual(['web']);
   expect(undecided(looping.result)).toContain('no program dies of an uncaught error');
-  const old = await restarted('node unlock.js && exec node web.js', UNLOCK, { legacyBehaviour: true });
-  expect(old.lines('api')).toEqual(['web', 'web']);
 }, 30_000);
 
 test.each([

@@ -42,9 +42,6 @@ withGo(
     expect(lines[0].slice(0, 32)).not.toBe(lines[1].slice(0, 32));
     expect([lines[0].slice(32), lines[1].slice(32)]).toEqual(['0a', '04']);
     expect(await linesWith('2')).toEqual(lines);
-    // A repro of 0.3.0 runs the package's own code.
-    const old = await simulate(folder, { a: { main: '.' } }, { legacyTiming: true });
-    expect(old.lines().slice(2)).toEqual(['00 00', 'own own own']);
   },
   300_000,
 );

@@ -53,17 +53,6 @@ goTest('no two processes of Go or Node have the same id', async () => {
   expect(new Set(lines().map(Number)).size).toBe(5);
 });
 
-goTest('a repro of 0.3.0 keeps its process ids and has no preemption', async () => {
-  const programs = { a: go('pid'), b: { main: 'pid.cjs' }, c: go('now') };
-  const { lines } = await run(programs, { legacyTiming: true, duration: '1s' });
-  expect(['a', 'b', 'c'].map(lines)).toEqual([['3'], ['1000'], []]);
-});
-
-goTest('a repro of 0.3.0 treats finite work as a busy-wait', async () => {
-  const { lines } = await run({ a: go('compute', 'now', '200000') }, { legacyTiming: true, duration: '60s' });
-  expect(Number(lines()[0])).toBeGreaterThan(1_000);
-});
-
 goTest('a large mapping works, and one that does not fit is ENOMEM and a gap', async () => {
   expect((await run({ a: go('map', '64') })).lines()).toEqual(['"x\\x00"', '"xx"']);
   for (const size of ['1900', '1000000']) {

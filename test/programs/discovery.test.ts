@@ -88,14 +88,10 @@ test('a cookie in every response makes no creation a sign-up @slow', async () =>
   expect(explored.find(({ route }) => route === 'POST /users').steps).toMatchObject([{ request: 'POST /users' }]);
 }, 60_000);
 
-test('a user pauses after a failed login, except in the repros of 0.5.0 @slow', async () => {
+test('a user pauses after a failed login @slow', async () => {
   const sequences = [{ load: 'users', route: 'steps', steps: [], from: 0, until: 3_000_000 }];
-  const logins = async (legacyRoutes) => {
-    const { sessions } = await run('brokenLogin', { duration: '4s', sequences, legacyRoutes });
-    return sessions[0].routes.find(({ route }) => route === 'PUT /sessions').sent;
-  };
-  expect(await logins(false)).toBeLessThan(40);
-  expect(await logins(true)).toBeGreaterThan(60);
+  const { sessions } = await run('brokenLogin', { duration: '4s', sequences });
+  expect(sessions[0].routes.find(({ route }) => route === 'PUT /sessions').sent).toBeLessThan(40);
 }, 60_000);
 
 test('a program cannot tell an observed body from a plain one @slow', async () => {
@@ -105,16 +101,15 @@ test('a program cannot tell an observed body from a plain one @slow', async () =
 }, 60_000);
 
 test.each([
-  ['documented', {}, 'held', ['GET /stock', 'POST /stock', 'POST /returns']],
-  ['documented', { legacyRoutes: true }, 'held', ['GET /stock', 'POST /stock']],
-  ['onlySteps', {}, 'held', ['POST /stock']],
-  ['readOnly', {}, 'held', ['GET /stock']],
-  ['middleware', {}, 'undecided', ['GET /stock']],
-  ['notExplored', {}, 'undecided', ['GET /']],
+  ['documented', 'held', ['GET /stock', 'POST /stock', 'POST /returns']],
+  ['onlySteps', 'held', ['POST /stock']],
+  ['readOnly', 'held', ['GET /stock']],
+  ['middleware', 'undecided', ['GET /stock']],
+  ['notExplored', 'undecided', ['GET /']],
 ])(
-  '%s with %j is %s @slow',
-  async (setup, options, status, routes) => {
-    const result = await run(setup, { duration: '3s', sequences: undefined, ...options });
+  '%s is %s @slow',
+  async (setup, status, routes) => {
+    const result = await run(setup, { duration: '3s', sequences: undefined });
     expect([result.status, reached(result)]).toEqual([status, routes]);
   },
   60_000,

@@ -241,21 +241,14 @@ describe('disk faults', () => {
     ]);
   });
 
-  test.each([
-    ['survives a crash', {}, 'old'],
-    ['is lost in a repro of 0.2.0', { legacyPrograms: true }, null],
-  ])('unsynced data that is 40 s old %s', async (_, options, content) => {
+  test('unsynced data that is 40 s old survives a crash', async () => {
     const box = {
       main: 'script.mjs',
       args: [String(({ fs }) => fs.writeFileSync('a', 'old')), String(({ read }) => read('a'))],
       node: { disk: NOTHING },
     };
-    const { lines } = await simulate(
-      FOLDER,
-      { box },
-      { duration: '41s', faults: [{ ...CRASH, at: '40s' }], ...options },
-    );
-    expect(JSON.parse(lines().at(-1))).toBe(content);
+    const { lines } = await simulate(FOLDER, { box }, { duration: '41s', faults: [{ ...CRASH, at: '40s' }] });
+    expect(JSON.parse(lines().at(-1))).toBe('old');
   });
 
   // Linux: Documentation/filesystems/vfs.rst, "Handling errors during writeback".

@@ -8,7 +8,7 @@ const project = temporaryProjects();
 const SPAWN = "require('child_process').execSync('node x.js')";
 const later = (code, delay = 1500) => `setTimeout(() => { ${code} }, ${delay});`;
 
-async function resultOf(programs, more = '', options = {}) {
+async function resultOf(programs, more = '') {
   const entries = Object.keys(programs).map((name) => `${name}: { main: '${name}.cjs' }`);
   const folder = project({
     ...Object.fromEntries(Object.entries(programs).map(([name, code]) => [`${name}.cjs`, code])),
@@ -20,7 +20,7 @@ async function resultOf(programs, more = '', options = {}) {
         checks: () => [always('no exit', ({ nodes }) => nodes.every(({ state }) => !state?.exitCode))],
       });`,
   });
-  return runFile(join(folder, 'a.scenario.ts'), { seed: '1', ...options });
+  return runFile(join(folder, 'a.scenario.ts'), { seed: '1' });
 }
 
 const verdictsOf = async (programs, more = '') => (await resultOf(programs, more)).verdicts;
@@ -87,10 +87,9 @@ test('a program that catches the rejection of an addon or a child process and th
   expect([verdicts[0].status, gapsIn(verdicts).sort()]).toEqual(['undecided', Object.keys(ending).sort()]);
 });
 
-test('in a repro of 0.2.0, an exit after a caught rejection violates the check @slow', async () => {
+test('an exit after a caught rejection leaves the run undecided @slow', async () => {
   const programs = { app: later(`${caught('a')} process.exit(1);`) };
   expect((await resultOf(programs)).status).toBe('undecided');
-  expect((await resultOf(programs, '', { legacyPrograms: true })).status).toBe('violated');
 });
 
 test('a probe for an optional tool gets a warning, and hides neither a pass nor a later bug @slow', async () => {

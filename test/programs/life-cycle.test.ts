@@ -1,14 +1,5 @@
 import { expect, test } from '@jest/globals';
-import {
-  crash,
-  kill,
-  parseRepro,
-  pause,
-  replayOptionsOf,
-  reproOf,
-  rollingRestart,
-  terminate,
-} from '../../sim/index.ts';
+import { crash, kill, pause, rollingRestart, terminate } from '../../sim/index.ts';
 
 import { runFile } from '../../entries/programs.ts';
 import { simulate } from './simulate.ts';
@@ -81,18 +72,12 @@ test('a rolling restart starts each process again as soon as it has drained', as
   ]);
 });
 
-test('a program ends when its event loop is empty, except in a repro of 0.2.0', async () => {
+test('a program ends when its event loop is empty', async () => {
   const result = await runWith('default');
   expect(result.states.client.exitCode).toBe(0);
-  const repro = reproOf(result);
-  expect(replayOptionsOf(parseRepro(repro)).legacyPrograms).toBeUndefined();
-  const { legacyPrograms } = replayOptionsOf(parseRepro({ ...repro, engine: '0.2.0' }));
-  const old = await runWith('default', { legacyPrograms });
-  expect(old.states.client.exitCode).toBeNull();
-  expect(reproOf(old).legacyPrograms).toBe(true);
 });
 
 test('a check on a machine does not fail because another one boots first @slow', async () => {
-  const { status } = await runFile('test/programs/life-cycle/life-cycle.ts', { legacyPrograms: true });
+  const { status } = await runFile('test/programs/life-cycle/life-cycle.ts');
   expect(status).toBe('held');
 });

@@ -127,12 +127,6 @@ describe('a connection-reset fault', () => {
     expect(result.lines()).toEqual(Array(6).fill('data 1'));
     expect(result.faults[0].effects).toBe(0);
   });
-
-  test('has no effect in a repro of 0.2.0', async () => {
-    const { lines, faults } = await runWith([reset], { legacyPrograms: true });
-    expect(lines()).toEqual(Array(3).fill('data 1'));
-    expect(faults[0].effects).toBe(0);
-  });
 });
 
 describe('an unreliable network', () => {
@@ -153,11 +147,8 @@ describe('an unreliable network', () => {
       { kind: 'reorder', at: '1ms', for: '4s', probability: 0.3, window: '500ms' },
     ];
     const [server, client] = ['server', 'client'].map((role) => ({ main: 'short.mjs', args: [role] }));
-    const accepted = async (options) =>
-      (await simulate(FOLDER, { server, client }, { faults, duration: '10s', ...options })).lines('server').length;
-    expect(await accepted()).toBe(40);
-    // A repro of 0.3.0 keeps its further connections.
-    expect(await accepted({ legacyTiming: true })).toBeGreaterThan(40);
+    const { lines } = await simulate(FOLDER, { server, client }, { faults, duration: '10s' });
+    expect(lines('server')).toHaveLength(40);
   });
 
   test('a full window blocks the writer without a timeout, and all data arrives after the writer has exited', async () => {

@@ -115,10 +115,7 @@ test.each([
   for (const { packageFrame } of skipLibraries(calls, frames)) expect(places[packageFrame]).toMatch(/^\*/);
 });
 
-test.each([
-  ['its source', {}, 'main.ts:5'],
-  ['the compiled file in a repro of 0.2.0', { legacyPrograms: true }, 'main.ts:1'],
-])('a printed stack trace has the lines of %s', async (_, options, place) => {
+test('a printed stack trace has the lines of its source', async () => {
   const folder = project({ 'main.ts': 'interface Row {\n  id: string;\n}\n\nconsole.error(new Error("failed"));' });
-  expect((await simulate(folder, { app: { main: 'main.ts' } }, options)).lines()[1]).toContain(place);
+  expect((await simulate(folder, { app: { main: 'main.ts' } })).lines()[1]).toContain('main.ts:5');
 });

@@ -76,12 +76,11 @@ test.each([
   },
 );
 
-test('an alias wins, and a repro of an earlier release gets no substitute', async () => {
-  const code = `try { console.log(require('bcrypt').isStub); } catch ({ code }) { console.log(code); }`;
+test('an alias wins over a substitute', async () => {
+  const code = `console.log(require('bcrypt').isStub);`;
   const stubbed = await run(code, {}, { alias: { bcrypt: './stub.js' } });
   expect(stubbed.lines()).toEqual(['true']);
   expect(stubbed.warnings.join()).not.toContain('substitute');
-  expect((await run(code, { legacyTiming: true })).lines()).toEqual(['MODULE_NOT_FOUND']);
 });
 
 test('cached scrypt and PBKDF2 keys depend on every input, and a program cannot overwrite them', async () => {

@@ -21,9 +21,9 @@ function programs(sources, extra = {}) {
 }
 
 /** Returns the distinct outputs of runs with the seeds 1 to `count`. */
-async function outputs(run, count, options = {}) {
+async function outputs(run, count) {
   const seen = new Set();
-  for (let seed = 1; seed <= count; seed++) seen.add((await run({ seed: String(seed), ...options })).lines().join(' '));
+  for (let seed = 1; seed <= count; seed++) seen.add((await run({ seed: String(seed) })).lines().join(' '));
   return [...seen].sort();
 }
 
@@ -48,10 +48,6 @@ describe('races', () => {
   test('the seed repeats a race, and observing does not change it', async () => {
     const run = programs({ app: REPLACE });
     expect((await run({ explain: true })).digest).toBe((await run()).digest);
-  });
-
-  test.each(['legacyBehaviour', 'legacyTiming'])('with %s, calls complete in order', async (option) => {
-    expect(await outputs(programs({ app: REPLACE }), 8, { [option]: true })).toEqual(['newer']);
   });
 
   test('overlapping writes of one file can mix their contents', async () => {

@@ -50,14 +50,11 @@ test.each([
   }
 });
 
-test.each([{ legacyBehaviour: true }, { noise: 'nominal' }, { seed: '1/team0' }])(
-  'the timing is the usual one with %j',
-  async (options) => {
-    const { total, slowest } = await count('racy', { seed: '1/tn0', ...options });
-    expect(total).toBe(20);
-    expect(slowest).toBeLessThan(10);
-  },
-);
+test.each([{ noise: 'nominal' }, { seed: '1/team0' }])('the timing is the usual one with %j', async (options) => {
+  const { total, slowest } = await count('racy', { seed: '1/tn0', ...options });
+  expect(total).toBe(20);
+  expect(slowest).toBeLessThan(10);
+});
 
 test.each([
   ['load', true],

@@ -4,7 +4,6 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { Conversation } from '../../programs/calls/conversation.ts';
 import { FrameReader } from '../../programs/os/protocols/websocket-frames.ts';
-import { Behaviour } from '../../sim/base/behaviour.ts';
 import { connectionReset } from '../../sim/index.ts';
 import { simulate } from './simulate.ts';
 
@@ -55,9 +54,9 @@ test('messages survive masks, fragments, control frames between them, and any sp
 });
 
 /** Returns the actions of the writers. Each write is read at once, unless it starts with `~`. */
-function decoded(writes, { target = '/', world = {}, isLogged = true } = {}) {
+function decoded(writes, { target = '/', isLogged = true } = {}) {
   const actions = [];
-  const node = (id) => ({ id, world: { steps: {}, behaviour: Behaviour.current, ...world } });
+  const node = (id) => ({ id, world: { steps: {} } });
   const conversation = Object.assign(new Conversation(node('client'), node('server'), 80), { isLogged });
   const report = ({ verb, name, call, text }) => {
     if (!/^(receives|resumes)$/.test(verb)) actions.push([verb, name, call?.text, text].filter(Boolean).join(' | '));
@@ -137,11 +136,6 @@ test('Socket.IO events have their names, and only acknowledgements respond to th
     ...['sends WS connect', 'replies WS connect', 'sends WS add item', 'sends WS news', 'replies WS add item'],
     ...['sends WS ping', 'sends WS pong'],
   ]);
-});
-
-test('the steps of an older repro keep their names', () => {
-  const world = { behaviour: Behaviour.v0_4 };
-  expect(decoded(texts('>a', '<b'), { world, isLogged: false })).toEqual(['sends | TCP 80', 'replies | TCP 80']);
 });
 
 test('the call log has each message with its line and outcome, and a fault can name it in both ways @slow', async () => {

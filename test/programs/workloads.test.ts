@@ -146,8 +146,7 @@ const folder = temporaryProjects()({
     export default [empty, pasted, ${CASES.map(([kind, BUG, options], i) => `workload({ ...base, ...${JSON.stringify({ name: `c${i}`, kind, env: { BUG }, ...options })} })`).join()}];`,
 });
 
-const runCase = (scenario, faults = [], options = {}) =>
-  runFile(join(folder, 'all.ts'), { scenario, seed: '1', faults, ...options });
+const runCase = (scenario, faults = []) => runFile(join(folder, 'all.ts'), { scenario, seed: '1', faults });
 const caseOf = (kind, bug) => `c${CASES.findIndex((one) => one[0] === kind && one[1] === bug)}`;
 const violatedIn = ({ verdicts }) => verdicts.filter(({ status }) => status === 'violated').map(({ check }) => check);
 
@@ -159,11 +158,6 @@ test.each(CASES.map((one, i) => [...one, `c${i}`]))(
     expect(result.status).toBe(expected.length === 0 ? 'held' : 'violated');
   },
 );
-
-test('a repro of 0.3.0 has no bursts, without which one client cannot race with itself @slow', async () => {
-  const name = `c${CASES.findIndex(([, bug, { instances }]) => bug === 'read and write' && instances === 1)}`;
-  expect((await runCase(name, [], { legacyTiming: true })).status).toBe('held');
-});
 
 test.each([
   ['a crash loses a job that was popped', 'queue', 'none', crash, ['every accepted job is handled']],

@@ -33,12 +33,10 @@ test.each([
   30_000,
 );
 
-test('a fault may explain why no write succeeded, and repros of 0.4.0 keep their verdicts @slow', async () => {
+test('a fault may explain why no write succeeded @slow', async () => {
   const { verdicts } = await run('rejected', { faults: [pause({ node: 'api', at: '1s', for: '200ms' })] });
   expect(verdicts.filter(({ status, unjudged }) => status !== 'held' && !unjudged)).toEqual([]);
   expect(verdicts).toContainEqual(expect.objectContaining({ id: 'api serves requests', unjudged: true }));
-  for (const setup of ['rejected', 'notFound', 'mutation'])
-    expect((await run(setup, { legacyBehaviour: true })).status).toBe('held');
 }, 30_000);
 
 test('the verdict counts the writes that were never reached, and no rejection counts as a success @slow', async () => {

@@ -3,10 +3,10 @@ import { simulate } from '../programs/simulate.ts';
 import { withGo } from '../support/go.ts';
 import { parseObservations, recorded } from './recording.ts';
 
-async function observe(main, options = {}) {
+async function observe(main) {
   const faults = [{ kind: 'disk-full', node: 'probe', at: '1s', for: '2s' }];
   const programs = { probe: { main, args: ['/tmp'] } };
-  const { lines } = await simulate('test/real/probes', programs, { faults, duration: '5s', ...options });
+  const { lines } = await simulate('test/real/probes', programs, { faults, duration: '5s' });
   return parseObservations(lines());
 }
 
@@ -19,11 +19,3 @@ withGo(
   async () => expect(await observe('./full-disk')).toEqual(recorded('files-go')),
   300_000,
 );
-
-test('in a repro of 0.3.0, a full disk rejects every write and new file', async () => {
-  const rejected = expect.stringMatching(/^ENOSPC/);
-  expect(await observe('full-disk.mjs', { legacyTiming: true })).toMatchObject({
-    overwrite: rejected,
-    'new empty file': rejected,
-  });
-});

@@ -1,5 +1,4 @@
 /** Finds the routes and fields of one service by watching its program, as EvoMaster's white-box mode does for the JVM. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { World } from '../../../sim/internal.ts';
 import { statementLogs } from '../../os/base/logged-statement.ts';
 import type { Locator, Observation, ServedRoute } from '../observation/base/observation.ts';
@@ -55,7 +54,6 @@ export class Discovery {
 
   /** Sends a request to each mounted handler, which may pass it on, or to a router that the adapters then know. */
   *probeMounts<Wait>(get: Probe<Wait>): Generator<Wait, void, unknown> {
-    if (!hasChange(this.world.behaviour, 'mountProbes')) return;
     this.isProbingMounts = true;
     const prefixes = new Set(mountsAmong(this.served));
     for (const prefix of prefixes) {
@@ -77,7 +75,6 @@ export class Discovery {
 
   /** A handler that follows known writes below its path is their fallback. */
   private unknownMounts(api: Api, basePath: string): string[] {
-    if (!hasChange(this.world.behaviour, 'mountProbes')) return [];
     const documented = api.operations.map((one) => ({ ...one, path: (one.basePath ?? basePath) + one.path }));
     const listed = this.served.filter((one) => prefixOf(one) === undefined);
     const writes = [...documented, ...listed].filter(({ method }) => method !== 'GET' && method !== 'HEAD');
@@ -106,7 +103,7 @@ export class Discovery {
 
   watch(operation: ApiOperation, url: URL, api: Api): Conclude | undefined {
     if (!this.isLearning) return undefined;
-    const learner = this.learners.get(operation) ?? new RouteLearner(operation, this.world.behaviour);
+    const learner = this.learners.get(operation) ?? new RouteLearner(operation);
     this.learners.set(operation, learner);
     if (learner.isDone) return undefined;
     const observation = this.observer.begin(operation.method, url);

@@ -1,5 +1,4 @@
 /** Corrects the fields of one operation after each of its requests, until one has succeeded. */
-import { hasChange, type Behaviour, type Change } from '../../../sim/base/behaviour.ts';
 import type { ApiOperation } from '../openapi/api.ts';
 import { mailDomainIn } from '../openapi/errors/mail-domain.ts';
 import { asFields } from '../openapi/schema.ts';
@@ -50,26 +49,22 @@ const followErrorMessage = ({ trials }: RouteState, { isExplained }: Failure): D
 const followMailDomain = (_: RouteState, { isLogin, response, sent }: Failure): Decision =>
   isLogin && mailDomainIn(response, JSON.stringify(sent)) !== undefined ? 'stop' : undefined;
 
-interface Rule {
-  readonly decide: (state: RouteState, failure: Failure) => Decision;
-  /** Repros from before this change run without the rule. */
-  readonly since?: Change;
-}
+type Rule = (state: RouteState, failure: Failure) => Decision;
 
 /** The first rule with a decision handles a failure. Undoing comes before facts, and facts come before trials. */
 const RULES: readonly Rule[] = [
-  { decide: ignoreRateLimit, since: 'routeLearningRules' },
-  { decide: undoUselessValue, since: 'routeLearningRules' },
-  { decide: undoHarmfulGuess, since: 'routeLearningRules' },
-  { decide: useDeclaredPathValues, since: 'routeLearningRules' },
-  { decide: useObservation },
-  { decide: tryComparedPathValue, since: 'routeLearningRules' },
-  { decide: useSeededRow },
-  { decide: followErrorMessage },
-  { decide: followMailDomain, since: 'routeLearningRules' },
-  { decide: tryNamedValue, since: 'routeLearningRules' },
-  { decide: tryAnotherType },
-  { decide: tryReadValue, since: 'routeLearningRules' },
+  ignoreRateLimit,
+  undoUselessValue,
+  undoHarmfulGuess,
+  useDeclaredPathValues,
+  useObservation,
+  tryComparedPathValue,
+  useSeededRow,
+  followErrorMessage,
+  followMailDomain,
+  tryNamedValue,
+  tryAnotherType,
+  tryReadValue,
 ];
 
 /** A handler may accept a request without any field, but that would test little. Returns whether to send a fuller one. */
@@ -96,7 +91,6 @@ export class RouteLearner {
   /** Once it is set, the operation's requests are not observed. */
   isDone = false;
   private readonly state: RouteState;
-  private readonly behaviour: Behaviour;
   private repetitions = 0;
   /** The constraints that error messages had stated before the latest one, as JSON. */
   private repairs = '[]';
@@ -104,9 +98,8 @@ export class RouteLearner {
   private doubtedStatus: number | undefined;
   private hasRunControl = false;
 
-  constructor(operation: ApiOperation, behaviour: Behaviour) {
+  constructor(operation: ApiOperation) {
     this.state = new RouteState(operation);
-    this.behaviour = behaviour;
   }
 
   get inputs(): Inputs {
@@ -134,11 +127,10 @@ export class RouteLearner {
   }
 
   private learnFailure(evidence: Evidence): boolean {
-    if (hasChange(this.behaviour, 'routeLearningRules')) preferValidatedLists(evidence);
+    preferValidatedLists(evidence);
     const failure = this.failureOf(evidence);
-    for (const { decide, since } of RULES) {
-      const decision =
-        since === undefined || hasChange(this.behaviour, since) ? decide(this.state, failure) : undefined;
+    for (const decide of RULES) {
+      const decision = decide(this.state, failure);
       if (decision === undefined) continue;
       this.state.apply(failure);
       return decision === 'repeat';
@@ -156,8 +148,7 @@ export class RouteLearner {
 
   /** Error handlers turn an exception into status 400 or 500. */
   private startControl({ status, observation }: Failure): boolean {
-    if (!hasChange(this.behaviour, 'controlRequests') || this.hasRunControl || observation.routes === undefined)
-      return false;
+    if (this.hasRunControl || observation.routes === undefined) return false;
     if (status === 400 || status === 500) this.doubtedStatus = status;
     return this.needsControl;
   }

@@ -179,14 +179,14 @@ export class ExploringEngine extends SessionEngine implements Service {
 
   /** Returns the sequences that no document provides: the load's own steps, its sign-up, or a request for its URL. */
   private *plainSequences(service: ExploringEngine, { party, operations }: Explorer): Task<ExploredSequence[]> {
-    const { settings, api, proven, hasLoggedIn, world } = service.shared;
+    const { settings, api, proven, hasLoggedIn } = service.shared;
     const sequence = (route: string, steps: ExploredSequence['steps'] = []): ExploredSequence[] => [
       { load: this.shared.log.machine, route: nameOf(route, service, this), steps },
     ];
     if (settings.steps.length > 0) return sequence('steps');
     const [account] = proven.get('signUp') ?? proven.get('login') ?? [];
     const login = settings.loginSteps?.find((one) => 'request' in one);
-    const visit = account ? sequence(account.route) : login && hasLoggedIn ? sequence(routeOf(login, world)) : [];
+    const visit = account ? sequence(account.route) : login && hasLoggedIn ? sequence(routeOf(login)) : [];
     if (api !== undefined) return visit;
     const { pathname, search, host } = settings.targets[0] as URL;
     const step = { request: `GET ${pathname}${search}`, ...(service !== this && { service: host }) };

@@ -1,5 +1,4 @@
 /** A user changes only the resources that it has created. These functions reach the writes for which that is not enough. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { candidates } from '../openapi/links.ts';
 import { isAccount } from '../openapi/names.ts';
 import { idOf } from '../openapi/pool.ts';
@@ -35,8 +34,8 @@ export function* borrowing<T>({ pool }: Visitor, denied: Attempt | undefined, ta
 }
 
 /** A creation may return no id. A listed resource is the user's own if it has a unique word of that request. */
-export function claimListed({ visitor, route, service }: Attempt, writes: readonly Attempt[]): void {
-  if (isAccount(route.kind) || !hasChange(service.shared.world.behaviour, 'listedOwners')) return;
+export function claimListed({ visitor, route }: Attempt, writes: readonly Attempt[]): void {
+  if (isAccount(route.kind)) return;
   const words = writes
     .filter((one) => one.visitor === visitor && one.route.creates && one.route.collection === route.collection)
     .flatMap(({ samples }) => samples.filter((sample) => /[a-z]/.test(sample)));

@@ -1,5 +1,4 @@
 /** Sends each sequence once, so that the checks know its normal behaviour, and then repeats it while faults may occur. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { KeyedRandom, type Micros } from '../../../sim/index.ts';
 import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
 import type { LoadSchedule } from '../load/options.ts';
@@ -76,8 +75,6 @@ class ReplayingUser {
       };
       const turn = turns[n % turns.length] as Turn;
       yield* this.pass(turn, false, think);
-      if (!hasChange(world.behaviour, 'pauseAfterFailedLogin'))
-        hasPaused = turn.sequence.steps.length === 0 && settings.steps.length > 0;
       yield* hasPaused ? transport.sleep(STEP_PAUSE) : pause(mean);
     }
   }

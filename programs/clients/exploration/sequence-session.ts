@@ -1,5 +1,4 @@
 /** The session of a user who explores or sends sequences. It prepares rows, and in a search it waits out rate limits. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { PreparedRow } from '../../../sim/base/prepared-row.ts';
 import type { Micros, World } from '../../../sim/internal.ts';
 import { RowStore } from '../rows/row-store.ts';
@@ -16,8 +15,8 @@ const MAX_WAIT: Micros = 61 * 60 * SECOND;
 const TOKEN_AGE: Micros = 60 * SECOND;
 
 /** Whether a search explores or experiments in this run. It then has no faults to meet, and takes the time that it needs. */
-export const isOpenEnded = ({ behaviour, sequences, experiment }: World): boolean =>
-  hasChange(behaviour, 'openEndedExploration') && (sequences === 'explore' || experiment !== undefined);
+export const isOpenEnded = ({ sequences, experiment }: World): boolean =>
+  sequences === 'explore' || experiment !== undefined;
 
 export const hasMetLimit = ({ world, log }: Shared): boolean =>
   isOpenEnded(world) && log.exchanges.some(({ status }) => status === 429);

@@ -56,7 +56,7 @@ export class Observer {
   }
 
   private featureFor(thread: Thread): Feature {
-    const watch = new ThreadWatch(thread, this.world.behaviour);
+    const watch = new ThreadWatch(thread);
     const hooksOf = (adapter: Adapter): FileHook[] =>
       adapter(watch).map(({ file, loaded }) => ({
         file,

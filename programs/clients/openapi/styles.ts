@@ -1,5 +1,5 @@
 /** Reads how a parameter or a property of a form is serialised. */
-import type { Api, ApiOperation, ApiStyle, Fields } from './api.ts';
+import type { ApiStyle, Fields } from './api.ts';
 import { asFields, asText, flatten, propertiesOf, typeOf } from './schema.ts';
 
 /** The styles and the collection formats that differ from `form` only in their delimiter. */
@@ -44,14 +44,4 @@ export function stylesOfForm(type: string, schema: Fields, encoding: Fields): Re
     else if (mediaType !== '' && mediaType !== 'text/plain') styles.set(name, { ...styleOf({}, 'query'), mediaType });
   }
   return styles;
-}
-
-/** Returns the API as Orrery 0.4.0 serialised it, for its repros: without styles, cookies or a path's own servers. */
-export function withoutStyles(api: Api): Api {
-  const operations = api.operations.map(({ cookies: _cookies, basePath: _basePath, ...operation }): ApiOperation => ({
-    ...operation,
-    fields: operation.fields.map(({ style: _style, ...field }) => field),
-    ...(operation.body && { body: { ...operation.body, styles: new Map() } }),
-  }));
-  return { ...api, operations };
 }

@@ -1,5 +1,4 @@
 /** Signs up, confirms the address, logs in and ends a session, with the operations that the document has for that. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { Micros } from '../../../sim/index.ts';
 import type { ApiOperation, Fields } from '../openapi/api.ts';
 import { normalise } from '../openapi/names.ts';
@@ -222,10 +221,7 @@ export class Account {
       return [{ ...named(email), ...known }, ...[username, email].map((one) => ({ ...known, ...named(one) }))];
     });
     // A guard against CSRF may check only the requests that have a cookie.
-    const isGuarded =
-      exchange?.status === 403 &&
-      /origin/i.test(exchange.body) &&
-      hasChange(shared.world.behaviour, 'originGuardRetry');
+    const isGuarded = exchange?.status === 403 && /origin/i.test(exchange.body);
     if (exchange !== undefined && !isNewBrowser && (isAlreadyLoggedIn(exchange) || isGuarded)) {
       const restore = credentials.clearCookies();
       const isIn = yield* this.logIn(true);
@@ -314,14 +310,14 @@ export class Account {
 
   /** A sign-up or a login that has never worked is also tried without optional fields. */
   private send(role: AuthRole, operation: ApiOperation, fields: Fields): Task<Exchange> {
-    const { proven, world, settings } = this.session.shared;
+    const { proven, settings } = this.session.shared;
     const sendWithout = (omitted: readonly string[]): Task<Exchange> => {
       for (const name of omitted) this.profile.delete(name);
       const kept = Object.fromEntries(Object.entries(fields).filter(([name]) => !omitted.includes(name)));
       return this.sendRepaired(role, operation, kept, role === 'signUp' ? MAX_REPAIRS : 1);
     };
     const isEntry = role === 'signUp' || role === 'login';
-    if (!isEntry || proven.has(role) || !hasChange(world.behaviour, 'accountFieldTrials')) return sendWithout([]);
+    if (!isEntry || proven.has(role)) return sendWithout([]);
     // A login, or a sign-up with a fixed name, is usually rejected because of the account.
     const isNewAccount = role === 'signUp' && !['email', 'username'].some((name) => name in settings.values);
     return omittingOptionalFields(this.session, operation, isNewAccount, sendWithout);

@@ -1,5 +1,4 @@
 /** Recovers from a rejected credential: by another way to send the token, or by a new login. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { SCHEMES } from './credentials.ts';
 import { needsLogin, succeeded, type Exchange, type SessionRequest } from './exchange.ts';
 import { isIndefinite, type Session } from './session.ts';
@@ -16,7 +15,7 @@ export function* sendAuthorised(session: Session, request: SessionRequest, phase
   const first = yield* session.perform(request, phase);
   if (!isDenied(first) || session.logInAgain === undefined) return first;
   // The request's own fields may be the cause, and the next one has others.
-  if (first.isSuperseded === true && hasChange(shared.world.behaviour, 'supersededDenials')) return first;
+  if (first.isSuperseded === true) return first;
   const isDeclared = api?.security.some(({ prefix }) => prefix === 'Bearer ' || prefix === 'Token ') ?? true;
   const isGuessed = api !== undefined || shared.settings.recorded?.lacksScheme === true;
   const mayTry = !working.has(route) && !schemeTrials.has(route) && schemeTrials.size < MAX_SCHEME_TRIALS;

@@ -67,7 +67,7 @@ export function* documentOnService(
   given: string | true,
   target: URL,
   get: Get,
-  further: readonly string[] = [],
+  further: readonly string[],
 ): Task<readonly [Api, string] | string> {
   const prefix = target.pathname.replace(/\/$/, '');
   const paths =

@@ -1,12 +1,10 @@
 /** Runs the users of `httpLoad`: it waits for the service, finds its document, runs sessions, and starts the audit. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { KeyedRandom, type Context, type Micros, type World } from '../../../sim/internal.ts';
 import { EXPERIMENTS, type ExperimentReport } from '../../../sim/world/experiment.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import type { LoadDriver, LoadSchedule } from '../load/options.ts';
 import { isExcluded } from '../openapi/exclude.ts';
 import { newEntity } from '../openapi/pool.ts';
-import { withoutStyles } from '../openapi/styles.ts';
 import { Account } from './account.ts';
 import { audit } from './audit.ts';
 import type { Auditor } from './auditor.ts';
@@ -98,14 +96,12 @@ export class SessionEngine implements LoadDriver {
     yield* this.awaitService(target);
     const get = (path: string): Task<Reply> => this.probe(urlOn(target, path));
     if (shared.api === undefined && settings.openapi !== false) {
-      const further = !hasChange(world.behaviour, 'moreDocumentPaths')
-        ? []
-        : [...settings.documentPaths, ...(settings.explore ? RARE_PATHS : [])];
+      const further = [...settings.documentPaths, ...(settings.explore ? RARE_PATHS : [])];
       const found = yield* documentOnService(settings.openapi, target, get, further);
       if (typeof found === 'string') shared.problem = found;
       else [shared.api, shared.document] = found;
     }
-    const api = shared.api && !hasChange(world.behaviour, 'parameterStyles') ? withoutStyles(shared.api) : shared.api;
+    const { api } = shared;
     if (api !== undefined) {
       const allowed = api.operations.filter((one) => !isExcluded(one, settings.exclude, api.basePath));
       const reads = allowed.filter(
@@ -258,7 +254,6 @@ export function* open(session: Session): Task<Account | undefined> {
   const {
     settings: { loginSteps },
     log,
-    world,
   } = session.shared;
   const account = loginSteps === undefined ? new Account(session) : undefined;
   if (account !== undefined) yield* account.open();
@@ -266,7 +261,7 @@ export function* open(session: Session): Task<Account | undefined> {
   if (session.logInAgain === undefined) return account;
   log.loggedIn.add(session.id);
   const { username, email } = session.identity;
-  if (session.user !== undefined && hasChange(world.behaviour, 'callerEntity'))
+  if (session.user !== undefined)
     session.user.pool.caller = { ...newEntity('user', { username, email }), origin: 'self' };
   return account;
 }

@@ -1,5 +1,4 @@
 /** Connects the sessions of a load with the discovery of its routes and fields. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { warning, type Warning } from '../../../sim/base/warning.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
 import { withDiscovered } from '../discovery/discovered-api.ts';
@@ -16,12 +15,12 @@ import type { Shared } from './shared.ts';
 
 /** A run that is given its requests observes nothing. */
 export function discoveryFor({ world, settings }: Shared): Discovery | undefined {
-  const { experiment, sequences, behaviour } = world;
+  const { experiment, sequences } = world;
   const isGiven = experiment
     ? experiment.stage !== 'survey' || 'sequences' in experiment.plan
     : typeof sequences === 'object';
   const isWanted = settings.explore ? settings.openapi !== false : settings.openapi === true;
-  return isWanted && !isGiven && hasChange(behaviour, 'discovery') ? new Discovery(world) : undefined;
+  return isWanted && !isGiven ? new Discovery(world) : undefined;
 }
 
 /** Adds the routes that this run has observed, or those that came with its requests. */

@@ -1,5 +1,4 @@
 /** One user's identity, credentials and captured values, and the requests that carry them. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { KeyedRandom, type Micros } from '../../../sim/index.ts';
 import { mailTo, type MailMessage } from '../../os/base/mailbox.ts';
 import { neverArrived, type Ending } from '../../os/base/recorder.ts';
@@ -182,8 +181,8 @@ export class Session {
     shared.log.exchanges.push(exchange);
     const headers = this.authorise(request, url, sending);
     const learn = watchRequest(shared, this.user, request.source, exchange);
-    const fetch = hasChange(world.behaviour, 'browserOrigin') ? 'fetchAsBrowser' : 'fetch';
-    Object.assign(exchange, yield* transport[fetch](url, { method, headers, body }, exchange), { end: world.now });
+    const reply = yield* transport.fetchAsBrowser(url, { method, headers, body }, exchange);
+    Object.assign(exchange, reply, { end: world.now });
     transport.complete(operation, ...endingOf(exchange, sending));
     this.observe(exchange, request.source);
     learn?.();
@@ -207,11 +206,9 @@ export class Session {
     if (token !== undefined) values.set('token', token);
     const own = request.source?.operation.security ?? [];
     const schemes = own.length > 0 ? own : (shared.api?.security ?? []);
-    if (hasChange(shared.world.behaviour, 'cookieKeys')) {
-      const keys = keyCookies(schemes, values, credentials, token);
-      const cookie = mergeCookies(stored['cookie'], keys, request.headers['cookie']);
-      if (cookie !== '') headers['cookie'] = cookie;
-    }
+    const keys = keyCookies(schemes, values, credentials, token);
+    const cookie = mergeCookies(stored['cookie'], keys, request.headers['cookie']);
+    if (cookie !== '') headers['cookie'] = cookie;
     const declared = schemes.filter((one) => one.in !== 'cookie');
     const isStandard = ({ name }: ApiSecurity): boolean => /^authorization$/i.test(name);
     const places = scheme ?? shared.scheme ?? (declared.length > 0 ? declared : (SCHEMES[0] ?? []));

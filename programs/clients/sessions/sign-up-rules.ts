@@ -1,5 +1,4 @@
 /** The rules that correct a sign-up from its response. They need no observation, so they apply to any program. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { statementLogs } from '../../os/base/logged-statement.ts';
 import { mailDomainIn, mailDomainRequiredBy } from '../openapi/errors/mail-domain.ts';
 import { succeeded, type Exchange } from './exchange.ts';
@@ -57,5 +56,4 @@ function dropClientRegistration({ shared }: Session, { request, body }: Exchange
 
 /** Returns whether the sign-up should start again. */
 export const correctSignUp = (session: Session, exchange: Exchange): boolean =>
-  hasChange(session.shared.world.behaviour, 'signUpCorrections') &&
-  (dropClientRegistration(session, exchange) || adoptMailDomain(session, exchange));
+  dropClientRegistration(session, exchange) || adoptMailDomain(session, exchange);

@@ -1,19 +1,13 @@
 /** Recognises a resource in steps: `POST /notes` captures `id`, and a later step is `GET /notes/{{id}}`. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
-import type { World } from '../../../sim/internal.ts';
 import type { Api, ApiResource } from '../openapi/api.ts';
 import { matchRoute, routesOf } from '../openapi/routes.ts';
 import { isWrite } from './exchange.ts';
 import { graphqlOperationIn, type GraphqlOperation } from './graphql.ts';
 import type { HttpRequestStep, HttpStep } from './options.ts';
 
-/** Orrery 0.4.0 did not recognise GraphQL, and its repros keep their verdicts. */
-type WorldVersion = Pick<World, 'behaviour'>;
-
 const operations = new WeakMap<HttpRequestStep, GraphqlOperation | undefined>();
 
-export function graphqlOf(step: HttpRequestStep, world?: WorldVersion): GraphqlOperation | undefined {
-  if (world !== undefined && !hasChange(world.behaviour, 'graphqlSteps')) return undefined;
+export function graphqlOf(step: HttpRequestStep): GraphqlOperation | undefined {
   if (!operations.has(step)) operations.set(step, graphqlOperationIn(step.request, step.body ?? step.form));
   return operations.get(step);
 }
@@ -22,9 +16,9 @@ export const isWriteStep = (step: HttpStep): step is HttpRequestStep =>
   'request' in step && isWrite({ method: methodOf(step), graphql: graphqlOf(step)?.kind });
 
 /** Returns a route such as `GET /items/{id}` or `POST /graphql (createOrder)`. `{{id}}` and `{{id.2}}` share a route. */
-export function routeOf(step: HttpRequestStep, world?: WorldVersion): string {
+export function routeOf(step: HttpRequestStep): string {
   const route = templateOf(step).replace(/\.\d+\}/g, '}');
-  const operation = graphqlOf(step, world);
+  const operation = graphqlOf(step);
   return operation === undefined ? route : `${route} (${operation.name})`;
 }
 

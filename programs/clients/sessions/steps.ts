@@ -39,8 +39,8 @@ export function requestOf(
   const key = fillText((action === 'create' ? step : read)?.request.replace(/^\w+ +|\?.*/g, '') ?? '', values, encode);
   return {
     resource: action && { action, key, parents: [key.slice(0, key.lastIndexOf('/'))] },
-    route: routeOf(step, shared.world),
-    graphql: graphqlOf(step, shared.world)?.kind,
+    route: routeOf(step),
+    graphql: graphqlOf(step)?.kind,
     method: method.toUpperCase(),
     service: step.service,
     path: fillText(link, values) + fillText(rest, values, encode),
@@ -132,7 +132,7 @@ export function* runStep(step: HttpStep, session: Session, phase: Phase, mayRepe
 /** A later login repeats the step that captures the token, or else the last write, with the reads around it. */
 export function* logInBySteps(steps: readonly HttpStep[], session: Session): Task {
   const isRead = (step: HttpStep): boolean =>
-    'request' in step && (/^GET [^{]*$/i.test(step.request) || graphqlOf(step, session.shared.world)?.kind === 'query');
+    'request' in step && (/^GET [^{]*$/i.test(step.request) || graphqlOf(step)?.kind === 'query');
   const withToken = steps.findLastIndex((step) => 'request' in step && step.capture?.['token'] !== undefined);
   const login = withToken >= 0 ? withToken : steps.findLastIndex((step) => !isRead(step));
   const run = function* (from: number, to: number): Task<boolean> {

@@ -1,5 +1,4 @@
 /** Reports which operations the sessions reached, why the others failed, and what would help. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
 import { truncate } from '../../../sim/base/text.ts';
 import { warning } from '../../../sim/base/warning.ts';
@@ -76,7 +75,7 @@ function failureOf(exchanges: readonly Exchange[]): Pick<RouteSummary, 'status' 
 }
 
 function routesOf(shared: Shared): RouteSummary[] {
-  const { api, settings, log, auth, world } = shared;
+  const { api, settings, log, auth } = shared;
   const writes = writeRoutesOf(shared);
   const unsent = new Map<string, string>();
   const recognised = [...auth.values()].flat();
@@ -94,7 +93,7 @@ function routesOf(shared: Shared): RouteSummary[] {
     unsent.set(one.route, isExcluded(one, settings.exclude, api?.basePath ?? '') ? 'excluded' : reason);
   }
   for (const step of [...(settings.loginSteps ?? []), ...settings.steps])
-    if ('request' in step) unsent.set(routeOf(step, world), 'an earlier step did not succeed');
+    if ('request' in step) unsent.set(routeOf(step), 'an earlier step did not succeed');
   const byRoute = new Map([...unsent.keys()].map((route): [string, Exchange[]] => [route, []]));
   for (const one of log.exchanges) {
     if (!byRoute.has(one.request.route)) byRoute.set(one.request.route, []);
@@ -216,9 +215,7 @@ function whyUnserved(shared: Shared, advice: () => readonly string[]): SetUpProb
   const lacksDocument = typeof settings.openapi === 'string' && shared.api === undefined;
   const lacksLogin = !shared.hasLoggedIn && (settings.loginSteps?.length || accountNeedsLogin(shared));
   // A service without a known operation, such as a worker, need not keep the load on the others from a verdict.
-  const isExcused =
-    !hasChange(world.behaviour, 'unreachedServices') ||
-    loads.get(world)?.some(({ working }) => working.size > 0) === true;
+  const isExcused = loads.get(world)?.some(({ working }) => working.size > 0) === true;
   // A schedule replays only a few sequences, so it may have nothing that could succeed on this service.
   const isIdle = shared.isReplaying || (isBlind(shared) && log.exchanges.some(({ status = 500 }) => status < 500));
   const isServed = shared.working.size > 0 || (isExcused && isIdle);
@@ -236,7 +233,7 @@ function whyUnserved(shared: Shared, advice: () => readonly string[]): SetUpProb
 function whyNoWrite(shared: Shared): SetUpProblems['onlyErrors'] {
   const { settings, world } = shared;
   const hasWritten = (one: Shared): boolean => [...writeRoutesOf(one)].some((route) => one.working.has(route));
-  if (!hasChange(world.behaviour, 'unreachedWrites') || loads.get(world)?.some(hasWritten) === true) return undefined;
+  if (loads.get(world)?.some(hasWritten) === true) return undefined;
   // Any fault may be the cause, so only a run without one is undecided. The others are not evaluated.
   const problem = { component: (settings.targets[0] as URL).hostname, since: world.now };
   const [usual] = routesOf(shared)

@@ -1,5 +1,4 @@
 /** Decides which routes are the application's writes. A run in which none of them succeeded has tested little. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { snakeCase } from '../../../sim/base/text.ts';
 import { isExcluded } from '../openapi/exclude.ts';
 import { isWrite } from './exchange.ts';
@@ -24,7 +23,7 @@ export function writeRoutesOf({ api, settings, log, auth, world, discovered }: S
   const recognised = new Set([...auth.values()].flat());
   const ofAccounts = new Set(operations.filter((one) => one.auth || recognised.has(one)).map(({ route }) => route));
   for (const route of discovered.ordinary ?? []) ofAccounts.delete(route);
-  const routesIn = (list: typeof steps): string[] => list.filter(isWriteStep).map((step) => routeOf(step, world));
+  const routesIn = (list: typeof steps): string[] => list.filter(isWriteStep).map(routeOf);
   const ofLogin = routesIn(loginSteps ?? []);
   const sent = log.exchanges.filter(({ phase, request }) => phase === 'load' && isWrite(request));
   const others = [
@@ -36,10 +35,7 @@ export function writeRoutesOf({ api, settings, log, auth, world, discovered }: S
   // A sign-up among the steps may have any route, such as `POST /users`.
   const withPassword = routesIn(steps.filter((step) => placeholdersIn(step).includes('password')));
   // A search sends each operation and sees its effect, so only listed steps and other runs depend on names.
-  const isSearch =
-    hasChange(world.behaviour, 'observedWrites') &&
-    settings.explore &&
-    (world.sequences ?? world.experiment) !== undefined;
+  const isSearch = settings.explore && (world.sequences ?? world.experiment) !== undefined;
   const isObserved = (route: string): boolean =>
     isSearch && !ofAccounts.has(route) && operations.some((one) => one.route === route);
   const own = [...new Set(others)].filter(

@@ -34,7 +34,7 @@ class TCP extends SocketHandle<Connection> {
     this.#sockets = sockets;
   }
 
-  /** The socket or server, under its legacy name. */
+  /** The socket or server, under the name that Node's handles have deprecated. */
   get owner(): unknown {
     return Reflect.get(this, bindingOf<{ readonly owner_symbol: symbol }>('symbols').owner_symbol);
   }

@@ -170,7 +170,7 @@ function otherMethods(thread: Thread): object {
       validate('Boolean', isEnabled, 'val');
       Object.assign(own, { sourceMapsEnabled: isEnabled });
     },
-    binding: (name: string) => legacyBinding(thread, name),
+    binding: (name: string) => processBinding(thread, name),
     dlopen(): never {
       throw recordedRefusal('a native addon', 'use a JavaScript or WebAssembly version');
     },
@@ -178,7 +178,7 @@ function otherMethods(thread: Thread): object {
 }
 
 /** `process.binding`, for the bindings that hold only data and pure functions. */
-function legacyBinding(thread: Thread, name: string): object {
+function processBinding(thread: Thread, name: string): object {
   if (name === 'constants' || name === 'uv' || name === 'config') return { ...thread.binding(name) };
   if (name === 'natives') return { ...bindingOf<{ readonly natives: object }>('builtins').natives };
   if (name === 'util') return (sharedModule('internal/legacy/processbinding') as { util(): object }).util();

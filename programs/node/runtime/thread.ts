@@ -70,7 +70,7 @@ export interface Thread extends RealmMachine {
   readonly isMain: boolean;
   readonly observer: ThreadObserver | undefined;
   readonly loop: EventLoop;
-  /** Absent for the simulator's own clients and in old repros. Jobs then take effect at the call, and take a fixed time. */
+  /** Absent for the simulator's own clients. Jobs then take effect at the call, and take a fixed time. */
   readonly poolTiming: PoolTiming | undefined;
   readonly process: ProcessObject;
   readonly library: Library;

@@ -2,7 +2,6 @@
  * Connects packages to the substitutes for their addons. Only the code that loads the binary is rewritten, so the
  * installed version keeps its own interface, defaults and errors. An `alias` wins, because these files then never load.
  */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { packageOf } from '../runtime/culprit.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { argon2Addon, argon2Options, rustArgon2Addon } from './argon2.ts';
@@ -113,11 +112,11 @@ const SUBSTITUTES: ReadonlyMap<string, Substitute> = new Map(
 /** A client that is generated into the project has its own copy of this file. */
 const PRISMA: Substitute = { files: /\/runtime\/library\.m?js$/, rewrite: rewritePrisma, create: prismaEngine };
 
-/** Returns the text that a thread evaluates for a file. Repros of earlier releases run without substitutes. */
+/** Returns the text that a thread evaluates for a file. */
 export function withSubstitute(thread: Thread, file: string, text: string): string {
   const name = packageOf(file) ?? '';
   const substitute = SUBSTITUTES.get(name) ?? PRISMA;
-  if (!substitute.files.test(file) || !hasChange(thread.machine.settings.behaviour, 'packageSubstitutes')) return text;
+  if (!substitute.files.test(file)) return text;
   const key = `orrery.substitute:${encodeURIComponent(file)}`;
   const rewritten = substitute.rewrite(text, `process[Symbol.for("${key}")]`);
   if (rewritten === text) return text;

@@ -2,7 +2,6 @@
  * Replaces `tls_wrap`. The native implementation negotiates and encrypts. This handle passes Node's calls and callbacks
  * on, and replaces each value that depends on OpenSSL's random numbers or on the host's clock.
  */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { StreamHandle } from '../network/stream-handle.ts';
 import { bindingOf } from '../realm/internals.ts';
 import type { Thread } from '../runtime/thread.ts';
@@ -137,8 +136,7 @@ class TlsHandle extends TlsStream {
   /** A simulated service stands in for the server whose authority the client lists in `ca`, so it is trusted too. */
   #storeForPeer(): TrustStore {
     const trust = this.#trust;
-    if (this.reader.peer?.isService !== true || !hasChange(this.thread.machine.settings.behaviour, 'trustedServices'))
-      return trust;
+    if (this.reader.peer?.isService !== true) return trust;
     const roots = certificatesIn(asHost(testAuthority).cert);
     return {
       find(subject) {

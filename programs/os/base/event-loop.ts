@@ -23,7 +23,7 @@ const MAX_AT_ONCE = 100_000;
 const ITERATION = 1;
 
 /** The duration of the poll phase without `keepsPhases`. It is longer than the delivery of a loopback segment. */
-const LEGACY_POLL = 3;
+const POLL_PHASE = 3;
 
 export class TaskQueue {
   /** Returns the time on the machine's monotonic clock, in microseconds. */
@@ -96,7 +96,7 @@ export class EventLoop {
   isBeforePoll = true;
   /** The number of pending jobs on the thread pool. They keep the loop alive. */
   requests = 0;
-  /** Whether the phases keep libuv's order. It is false in the repros of 0.4.0 and earlier, which keep their own. */
+  /** Whether the phases keep libuv's order. It is true only for the Node threads of the user's programs. */
   readonly keepsPhases: boolean;
   /** Whether a callback of the thread pool is running. The same poll phase checks the message ports afterwards. */
   isInResult = false;
@@ -202,7 +202,7 @@ export class EventLoop {
     this.closing.push(done);
     if (this.closing.length > 1) return;
     if (this.keepsPhases) this.scheduleClosePhase();
-    else this.after(this.isBeforePoll ? LEGACY_POLL : 0, () => this.runClosePhase());
+    else this.after(this.isBeforePoll ? POLL_PHASE : 0, () => this.runClosePhase());
   }
 
   /** If a check phase is pending, the close phase follows that instead. */

@@ -14,8 +14,7 @@ export interface MachineServices {
   readonly settings: Settings;
   readonly recorder: Recorder;
   readonly observer?: MachineObserver | undefined;
-  /** Absent in the repros of 0.4.0 and earlier. */
-  readonly poolTiming?: PoolTiming | undefined;
+  readonly poolTiming: PoolTiming;
   /** The clocks in microseconds: `monotonic` since boot, and `wall` since 1970. */
   monotonic(): number;
   wall(): number;

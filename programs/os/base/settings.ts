@@ -1,10 +1,7 @@
-import type { Behaviour } from '../../../sim/base/behaviour.ts';
-
 /** The settings that all machines of one `machines()` call share, as it has validated them. */
 export interface Settings {
   /** The wall-clock time at which the run starts, in microseconds since 1970. */
   readonly epoch: number;
-  readonly behaviour: Behaviour;
   /** The additional DNS names, in lower case. */
   readonly names: ReadonlyMap<string, DnsName>;
   /** Returns the machine whose address DNS gives in place of a machine's, if a service has moved its name. */

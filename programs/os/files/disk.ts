@@ -12,7 +12,7 @@ export class Files {
 
   constructor(mount: Mount) {
     this.mount = mount;
-    if (mount.storage.writesBack) deviceOf(mount.storage).writesBackAfter = WRITEBACK;
+    deviceOf(mount.storage).writesBackAfter = WRITEBACK;
     // The files of earlier boots are part of the visible state.
     if (deviceOf(mount.storage).scan().length > 0) this.mounted = new Volume(mount);
   }

@@ -8,10 +8,6 @@ export interface Storage {
   readonly paths?: Map<string, string> | undefined;
   /** Called for each file that is recovered with a torn write or a flipped bit. */
   foundDamage?(path: string, isTorn: boolean): void;
-  /** Whether old data reaches the disk without a sync. */
-  readonly writesBack: boolean;
-  /** For repros of 0.3.0: a full disk rejects every write and new entry, and only its caller sees a failed fsync. */
-  readonly legacyErrors?: boolean | undefined;
   /** The volumes that the machines of the run share, by name. */
   readonly shared?: SharedVolumes | undefined;
   /** Lets the machine run the tasks that a change by another machine has caused. */

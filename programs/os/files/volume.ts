@@ -102,7 +102,7 @@ export class Volume {
 
   /** Links `node` at `to`, unlinks it at `from`, or both. */
   move(node: Inode, from: Entry | undefined, to: Entry | undefined): void {
-    const needsPage = node instanceof Directory || node.target.length >= INLINE_TARGET || this.storage.legacyErrors;
+    const needsPage = node instanceof Directory || node.target.length >= INLINE_TARGET;
     if (from === undefined && needsPage && this.isFull()) fail('ENOSPC');
     const entries = [from, to].filter((entry) => entry !== undefined);
     for (const entry of entries) this.table?.checkUnmounted(entry);
@@ -135,7 +135,7 @@ export class Volume {
   /** Returns the number of bytes written. On a full disk, the write ends at the first page that the file does not have. */
   write(node: Inode, given: Uint8Array, at: number): number {
     if (given.length === 0) return 0;
-    const space = this.storage.legacyErrors ? 0 : node.content.spaceAt(at, given.length);
+    const space = node.content.spaceAt(at, given.length);
     const bytes = space < given.length && this.isFull() ? given.subarray(0, space) : given;
     if (bytes.length === 0) fail('ENOSPC');
     const time = this.now();
@@ -192,7 +192,7 @@ export class Volume {
   /** Returns whether the fsync reports success. */
   private settleSync(file: Syncable, isFlushed: boolean): boolean {
     const { node, seenErrors } = file;
-    if (!isFlushed && !this.storage.legacyErrors) node.syncErrors++;
+    if (!isFlushed) node.syncErrors++;
     file.seenErrors = node.syncErrors;
     return isFlushed && seenErrors === node.syncErrors;
   }

@@ -25,8 +25,6 @@ export interface Host extends MachineServices {
   readonly isBlocked: boolean;
   /** Whether a process ends when its event loop is empty. */
   readonly endsWhenIdle: boolean;
-  /** Set for a repro of 0.2.0, whose digest includes the compiled positions in printed stack traces. */
-  readonly keepsCompiledLines?: boolean;
   /** Returns the time of the run in microseconds, which can differ from the machine's clock. */
   now(): number;
   send(peer: string, segment: Segment): void;

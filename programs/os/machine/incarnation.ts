@@ -2,7 +2,6 @@
  * Connects a machine to its node, from one boot to the next crash. Segments are ordinary messages, the event loop is
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { warning } from '../../../sim/base/warning.ts';
 import type { Context, NodeRef, Op, Signal, SimulationGap, World, SetUpProblems } from '../../../sim/internal.ts';
 import type { Storage } from '../files/storage.ts';
@@ -27,7 +26,7 @@ import { UnknownHosts } from './unknown-hosts.ts';
 /** All programs of one `machines()` call. */
 export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
-  readonly world: Pick<World, 'network' | 'now' | 'seed' | 'behaviour' | 'cleanUps' | 'named'>;
+  readonly world: Pick<World, 'network' | 'now' | 'seed' | 'cleanUps' | 'named'>;
   readonly programs: Readonly<Record<string, Program>>;
   readonly runtime: Runtime;
   readonly addresses: Addresses;
@@ -44,9 +43,6 @@ export const WAKE = 'event loop';
 const LINES = 30;
 const MAX_REFUSAL_WARNINGS = 3;
 
-const poolTimingOf = (world: ProgramWorld['world'], machine: string): PoolTiming | undefined =>
-  !hasChange(world.behaviour, 'threadPoolTiming') ? undefined : new PoolTiming(world, machine);
-
 export class Incarnation implements Host {
   readonly name: string;
   readonly address: string;
@@ -59,12 +55,11 @@ export class Incarnation implements Host {
   readonly observer: Host['observer'];
   readonly recorder: Recorder;
   readonly api: object;
-  readonly keepsCompiledLines: boolean;
   readonly machine: Machine;
   /** Shared by all incarnations of this node. */
   readonly startUps: StartUpLog;
   /** Shared by all incarnations of this node. */
-  readonly poolTiming: PoolTiming | undefined;
+  readonly poolTiming: PoolTiming;
   /** Shared by all incarnations of this node. */
   readonly exits: ExitLog;
   /** Shared by all incarnations of this node. */
@@ -101,7 +96,6 @@ export class Incarnation implements Host {
     this.runtime = cluster.runtime;
     this.run = cluster.world;
     this.settings = cluster.settings;
-    this.keepsCompiledLines = !hasChange(cluster.world.behaviour, 'sourceMappedStacks');
     const { addresses, nodes, programs } = cluster;
     this.addresses = addresses;
     this.address = addresses[this.name] as string;
@@ -111,7 +105,7 @@ export class Incarnation implements Host {
     this.refusals = previous?.refusals ?? new CaughtRefusals();
     this.unknownHosts = previous?.unknownHosts ?? new UnknownHosts();
     this.substitutions = previous?.substitutions ?? new Set();
-    this.poolTiming = previous?.poolTiming ?? poolTimingOf(cluster.world, this.name);
+    this.poolTiming = previous?.poolTiming ?? new PoolTiming(cluster.world, this.name);
     this.gap = previous?.gap;
     previous?.machine.process?.release?.();
     this.byAddress = Object.fromEntries(
@@ -133,8 +127,6 @@ export class Incarnation implements Host {
       disk: ctx.disk,
       paths: new Map(),
       foundDamage: (path, isTorn) => this.observer?.foundDamage(path, isTorn),
-      legacyErrors: !hasChange(cluster.settings.behaviour, 'fileErrors'),
-      writesBack: hasChange(cluster.world.behaviour, 'pageWriteBack'),
       wait: (op, done) => this.wait(op, done),
       block: (op, done) => this.block(op, done),
     };
@@ -202,7 +194,6 @@ export class Incarnation implements Host {
    * affected: if the peer had accepted it, the peer resets it after the handshake.
    */
   resetConnections(state: ProgramState, isAffected: (peer: string) => boolean): number {
-    if (!hasChange(this.cluster.world.behaviour, 'programConnectionResets')) return 0;
     const { network } = this.machine;
     const affected = [...network.tcp.connections].filter(
       ({ isLocal, isConnecting, peer }) => !isLocal && !isConnecting && isAffected(network.nameOf(peer) as string),
@@ -354,8 +345,7 @@ export class Incarnation implements Host {
   }
   /** An operation that shrinking has removed stays pending, so a top-level `await` of it does not end the process. */
   get endsWhenIdle(): boolean {
-    const isWaiting = this.sessions.hasWithheld && this.machine.process?.isEvaluating === true;
-    return !isWaiting && hasChange(this.cluster.world.behaviour, 'processEndsWhenIdle');
+    return !this.sessions.hasWithheld || this.machine.process?.isEvaluating !== true;
   }
   lookupFailed(name: string): void {
     this.unknownHosts.lookedUp(name, this.now());
@@ -383,8 +373,7 @@ export class Incarnation implements Host {
     this.observer?.exited(code, process?.hasCrashed === true && !isIgnored, this.arriving);
     const signal = this.arriving;
     const reason = process?.isEvaluating === true ? exitReason(code) : '';
-    // A repro of 0.2.0 keeps its verdict.
-    if (signal === undefined && hasChange(this.cluster.world.behaviour, 'exitGaps')) this.gap ??= this.gapOfExit(code);
+    if (signal === undefined) this.gap ??= this.gapOfExit(code);
     // A server is expected to run until a signal stops it.
     const isUnexpected = signal === undefined && (code !== 0 || (this.hasListened && !this.wasSignalled && !isIgnored));
     this.out(() => {

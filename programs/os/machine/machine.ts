@@ -5,7 +5,6 @@
  * The simulation drives it. `start`, `receive` and `wake` return when no immediate work is left, and `due` is the time
  * of the next wake-up.
  */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { World } from '../../../sim/internal.ts';
 import { Files } from '../files/disk.ts';
 import type { Segment } from '../network/segment.ts';
@@ -92,8 +91,8 @@ export class Machine implements Platform {
 
   /** No two machines share a process id, because programs derive unique ids and seeds from it. */
   private nextPid(): number {
-    const { name, addresses, settings } = this.host;
-    const names = !hasChange(settings.behaviour, 'uniqueProcessIds') ? [name] : Object.keys(addresses);
+    const { name, addresses } = this.host;
+    const names = Object.keys(addresses);
     return this.process === undefined ? FIRST_PID + names.indexOf(name) : this.process.pid + names.length;
   }
 

@@ -5,7 +5,6 @@
  *
  * Congestion control is not modelled, because links have a fixed bandwidth and no routers.
  */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { uv } from '../base/linux.ts';
 import type { Task } from '../base/event-loop.ts';
 import type { Ends } from './address.ts';
@@ -69,7 +68,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   private sendLimit = defaults.RECEIVE_BUFFER;
   /** The end of the data that was in flight at the last retransmission timeout, if there is no `recovery`. */
   private recoverySeq = 0;
-  private usesNagle: boolean;
+  private usesNagle = true;
   /** The end of the last packet that was not full. */
   private partialSeq = 0;
 
@@ -101,9 +100,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     this.usage = new ConnectionUsage(peerTag === undefined, this.network.now());
     this.tap = this.isLocal ? undefined : this.network.watcher?.tap(this);
     this.state = peerTag === undefined ? 'connecting' : 'accepting';
-    if (!this.isLocal && hasChange(this.network.behaviour, 'tcpFastRetransmit'))
-      this.recovery = new LossRecovery(this.network.loop, this);
-    this.usesNagle = hasChange(this.network.behaviour, 'tcpNagle');
+    if (!this.isLocal) this.recovery = new LossRecovery(this.network.loop, this);
     this.retransmit();
     this.startTimer();
   }
@@ -205,7 +202,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
 
   /** TCP_NODELAY. Enabling it sends the data that is held back. */
   setNoDelay(isEnabled: boolean): void {
-    this.usesNagle = !isEnabled && hasChange(this.network.behaviour, 'tcpNagle');
+    this.usesNagle = !isEnabled;
     if (this.unsent.size === 0) return;
     this.pump();
     this.network.flush();
@@ -230,8 +227,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     if (kind === 'connect') return this.state === 'accepting' ? this.send('accept') : undefined;
     if (this.state === 'connecting' && kind !== 'accept') return;
     // A peer in TIME_WAIT acknowledges its old data if a late duplicate of its request has created this end (RFC 9293).
-    if (this.state === 'accepting' && (segment.ack ?? 0) > 0 && hasChange(this.network.behaviour, 'tcpIgnoresStaleAck'))
-      return;
+    if (this.state === 'accepting' && (segment.ack ?? 0) > 0) return;
     if (this.state !== 'open') {
       this.state = 'open';
       this.peerTag = segment.tag;
@@ -443,7 +439,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
 
   /** Ends a connection whose keep-alive probes get no response. */
   abort(): void {
-    if (hasChange(this.network.behaviour, 'tcpKeepAliveReset')) this.send('reset');
+    this.send('reset');
     this.fail(uv('ETIMEDOUT'));
   }
 

@@ -1,5 +1,4 @@
 /** The services that a machine provides to its sockets. */
-import type { Behaviour } from '../../../sim/base/behaviour.ts';
 import type { EventLoop } from '../base/event-loop.ts';
 import type { MachineObserver } from '../base/observer.ts';
 import type { Segment } from './segment.ts';
@@ -69,8 +68,6 @@ export interface Network {
   readonly address: string;
   /** Present only while the steps of the run are watched. */
   readonly watcher: TrafficWatcher | undefined;
-  /** Up to version 0.3.0, TCP has no Nagle's algorithm, fast loss recovery or listen backlog. */
-  readonly behaviour: Behaviour;
   /** The addresses of all other machines. */
   readonly others: readonly string[];
   /** Returns the time of the run in microseconds, which can differ from the machine's clock. */

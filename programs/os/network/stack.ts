@@ -1,5 +1,4 @@
 /** A machine's network stack. It is part of the kernel, so it keeps working when the process has ended. */
-import type { Behaviour } from '../../../sim/base/behaviour.ts';
 import type { World } from '../../../sim/internal.ts';
 import { uv } from '../base/linux.ts';
 import type { EventLoop } from '../base/event-loop.ts';
@@ -43,7 +42,6 @@ export class NetworkStack implements Network {
   readonly loop: EventLoop;
   readonly address: string;
   readonly watcher: TrafficWatcher | undefined;
-  readonly behaviour: Behaviour;
   readonly tcp: Tcp;
   readonly udp: Udp;
   readonly unix: UnixListeners = new Map();
@@ -60,7 +58,6 @@ export class NetworkStack implements Network {
     this.loop = card.loop;
     this.address = card.address;
     this.watcher = card.watcher;
-    this.behaviour = card.settings.behaviour;
     this.tcp = new Tcp(this, card.program.hostPorts && ((port) => this.publishedAt(port)));
     this.udp = new Udp(this);
     const position = Object.values(card.addresses).indexOf(card.address);

@@ -1,5 +1,4 @@
 /** A machine's TCP stack: its listening ports and its connections. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import { uv } from '../base/linux.ts';
 import { covers, isLoopback, isWildcard, overlaps, type Binding, type Endpoint, type Ends } from './address.ts';
 import { Connection, type ConnectionTable } from './connection.ts';
@@ -171,7 +170,7 @@ export class Tcp implements ConnectionTable {
   /** While a backlog is full, the segments of a handshake are dropped silently. */
   private isFull(ends: Ends): boolean {
     const { waiting = [], limit = MAX_BACKLOG } = this.listenerFor(ends) ?? {};
-    return waiting.length > Math.min(limit >>> 0, MAX_BACKLOG) && hasChange(this.network.behaviour, 'tcpBacklog');
+    return waiting.length > Math.min(limit >>> 0, MAX_BACKLOG);
   }
 
   /** Many servers listen on localhost by default, and the client's ECONNREFUSED does not reveal that. */

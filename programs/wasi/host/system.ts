@@ -1,5 +1,4 @@
 /** The WASI preview 1 host of one process. It links the program's imports, and runs it whenever it can continue. */
-import { hasChange } from '../../../sim/base/behaviour.ts';
 import type { TimeoutState, Wait } from '../../os/base/timeout.ts';
 import type { Files } from '../../os/files/disk.ts';
 import { Errno } from '../../os/files/errno.ts';
@@ -49,8 +48,6 @@ export type Ending =
 const WAITING = -1;
 /** A program that cannot pause is considered to be busy-waiting once its pauses would add up to this. */
 const MAX_SPIN = 60_000_000;
-/** The process id that Go's own library returns on wasip1. */
-const STOCK_GO_PID = 3;
 const ASYNCIFY = 'make the binary resumable with wasm-opt -O2 --asyncify';
 
 const never = (): boolean => false;
@@ -67,7 +64,7 @@ export class System implements WasiContext {
   private readonly owner: Owner;
   private readonly binary: Binary;
   private readonly clock: Clock;
-  private readonly pacer: Pacer;
+  private readonly pacer: Pacer = new Pacer();
   private readonly stdin: InputPipe;
   private guest: Guest | undefined;
   private ending: Ending | undefined;
@@ -86,7 +83,6 @@ export class System implements WasiContext {
     ({ machine: this.machine, network: this.network, loop: this.loop, program: this.program } = owner);
     this.binary = binary;
     this.clock = new Clock(owner.machine, binary.suspension === 'go');
-    this.pacer = new Pacer(!hasChange(owner.machine.settings.behaviour, 'wasmPacing'));
     this.signals = new Signals(binary.suspension === 'go');
     this.stdin = new InputPipe(owner.program.hasInput === true);
     this.descriptors.add(this.stdin);
@@ -196,13 +192,12 @@ export class System implements WasiContext {
     const { owner, clock, pacer } = this;
     const devices = { print: (fd: 1 | 2, text: string) => owner.write(fd, text), random: () => owner.machine.random() };
     const fs = new FileSystem(this, owner.files, devices, this.binary.suspension !== 'none');
-    const isLegacy = !hasChange(owner.machine.settings.behaviour, 'wasmHostCalls');
     const observer = this.observe();
     const wasi = {
       ...environmentCalls(this, owner.program),
       ...clock.calls(this.memory),
       ...streamCalls(this, { transferred: () => pacer.transferred(), written: (descriptor) => fs.written(descriptor) }),
-      ...descriptorCalls(fs, isLegacy ? doNothing : () => pacer.transferred()),
+      ...descriptorCalls(fs, () => pacer.transferred()),
       ...pathCalls(fs),
       poll_oneoff: pollCall(this, clock),
       sched_yield: () => 0,
@@ -219,10 +214,11 @@ export class System implements WasiContext {
     const orrery = {
       ...this.signals.calls(this),
       ...passwordCalls(this),
-      process_id: () => (isLegacy ? STOCK_GO_PID : owner.pid),
+      process_id: () => owner.pid,
       may_preempt: () => {
         pacer.preempted(this.guest?.stackPointer ?? 0);
-        return Number(!isLegacy);
+        // The Go runtime yields unless the result is 0.
+        return 1;
       },
       mapping_rejected: (length: bigint) => {
         const what = `a memory map of ${length >> 20n} MiB`;

@@ -4,7 +4,8 @@ import { machines } from 'orrery/programs';
 export default defineScenario({
   name: 'life-cycle',
   question: 'What do clients see when a server stops?',
-  duration: s(5),
+  // The client exits after its last request, at 3.5 s.
+  duration: s(3),
   recovery: false,
   params: { mode: choice('default', ['default', 'drain', 'ignore'], 'the handling of SIGTERM') },
   build: ({ world, params }) =>

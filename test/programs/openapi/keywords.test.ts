@@ -3,7 +3,6 @@ import fc from 'fast-check';
 import { encodeRequest } from '../../../programs/clients/openapi/encode.ts';
 import { ApiKnowledge } from '../../../programs/clients/openapi/knowledge.ts';
 import { readApi } from '../../../programs/clients/openapi/read.ts';
-import { withoutStyles } from '../../../programs/clients/openapi/styles.ts';
 import { ApiUser } from '../../../programs/clients/openapi/user.ts';
 import { ConfigError, RandomStream } from '../../../sim/index.ts';
 import { Validator } from './validator.ts';
@@ -99,13 +98,6 @@ describe('parameter styles', () => {
     const first = user.next(random);
     user.observe(first, { status: 400, body: '{"message":"range must be an object"}' });
     expect([first.path, user.next(random).path]).toEqual(['/a?low=1', '/a?range%5Blow%5D=1']);
-  });
-
-  test('a repro of 0.4.0 gets the requests of that release', () => {
-    const schema = list({ const: 1 });
-    const parameters = ['query', 'header', 'cookie'].map((place) => required('p', place, { explode: false, schema }));
-    const [{ path, headers }] = requestsOf(withoutStyles(read({ paths: { '/a': { get: { parameters } } } })));
-    expect([path, headers]).toEqual(['/a?p=1&p=1', { p: '[1,1]' }]);
   });
 
   test('the encoding of a form applies to its properties', () => {

@@ -1,7 +1,6 @@
 /** Observes what one thread does with the requests of an exploration. The adapters of packages report to it. */
 import type * as channels from 'node:diagnostics_channel';
 import type { IncomingMessage } from 'node:http';
-import { hasChange, type Behaviour } from '../../../../sim/base/behaviour.ts';
 import { evaluatedTexts } from '../../../node/realm/assignments.ts';
 import { captureSites } from '../../../node/realm/stack-traces.ts';
 import type { FileHook, Thread } from '../../../node/runtime/thread.ts';
@@ -32,13 +31,11 @@ export class ThreadWatch {
   handler: unknown;
   /** Whether such a framework is loaded. It also adds its middleware as routes for all methods, without a `handler`. */
   hasControllers = false;
-  readonly behaviour: Behaviour;
   private readonly thread: Thread;
   private readonly sources: SourceFrames;
   private latest: { readonly observation: Observation; readonly request: object } | undefined;
 
-  constructor(thread: Thread, behaviour: Behaviour) {
-    this.behaviour = behaviour;
+  constructor(thread: Thread) {
     this.thread = thread;
     this.sources = new SourceFrames(thread);
   }
@@ -79,7 +76,6 @@ export class ThreadWatch {
   watchFields(holder: object, prototype?: object, places: readonly Place[] = ['body', 'query', 'path']): void {
     const observation = this.current as Observation;
     for (const place of places) {
-      if (place === 'path' && !hasChange(this.behaviour, 'observedPathParameters')) continue;
       const watched = (value: unknown): unknown => this.data.watch(value, { observation, path: [place] });
       watchProperty(holder, place === 'path' ? 'params' : place, watched, prototype);
     }

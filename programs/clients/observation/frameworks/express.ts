@@ -1,5 +1,4 @@
 /** Express 4 and 5. A layer keeps only a matcher for its prefix, so the prefix is noted when `use` adds the layer. */
-import { hasChange } from '../../../../sim/base/behaviour.ts';
 import { at, watchedFunction, watchMethod } from '../base/hooks.ts';
 import type { Locator, ServedRoute } from '../base/observation.ts';
 import type { Adapter, ThreadWatch } from '../base/thread-watch.ts';
@@ -50,7 +49,7 @@ class ProbeTrail {
 
   private isProbe(request: unknown): boolean {
     const { watch } = this;
-    return watch.isObserved(request) && watch.current?.isProbe === true && hasChange(watch.behaviour, 'mountProbes');
+    return watch.isObserved(request) && watch.current?.isProbe === true;
   }
 }
 

@@ -1,5 +1,4 @@
 /** Hono. An application adds the routes of those that it mounts to its own router, with their whole paths. */
-import { hasChange } from '../../../../sim/base/behaviour.ts';
 import { cached } from '../../../node/project/file-view.ts';
 import { at, watchMethod } from '../base/hooks.ts';
 import type { Locator, Place, ServedRoute } from '../base/observation.ts';
@@ -27,7 +26,7 @@ export const hono: Adapter = (watch) => {
   const watchRouter = (exports: unknown): void => {
     const prototype = at(Object.values(exports as object), 0, 'prototype');
     watchMethod(prototype, 'add', (router, [method, path, entry]) => {
-      if (isMounting && hasChange(watch.behaviour, 'mountedHonoApps')) mounted.add(at(entry, 0));
+      if (isMounting) mounted.add(at(entry, 0));
       // Middleware takes `next` as its second argument.
       if (method === 'ALL' && at(entry, 0, 'length') === 2 && !mounted.has(at(entry, 0))) return;
       const locate = cached(locators, at(entry, 0), () => watch.here());
@@ -40,7 +39,6 @@ export const hono: Adapter = (watch) => {
       watchMethod(at(exports, 'HonoRequest', 'prototype'), reader, (request, [name]) => (result) => {
         const observation = watch.current;
         if (observation === undefined || at(request, 'method') !== observation.method) return undefined;
-        if (place === 'path' && !hasChange(watch.behaviour, 'observedPathParameters')) return undefined;
         const origin = { observation, path: [place] as const };
         if (typeof name === 'string')
           return watch.data.noteRead(origin, place === 'header' ? name.toLowerCase() : name);
