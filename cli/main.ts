@@ -3,7 +3,6 @@ import yargs from 'yargs';
 import { VERSION } from '../sim/run/version.ts';
 import { COMMANDS, commandIn, type Call } from './commands/registry.ts';
 import { COMPLETION_FLAG, completions } from './commands/completion.ts';
-import { withCurrentFlags } from './args/deprecated-flags.ts';
 import { Exit, ExitCode } from './host/exit-codes.ts';
 import { commonOptions, optionsOf, withoutHelpCache } from './args/known-options.ts';
 import { withPlainDashes } from './args/maelstrom-options.ts';
@@ -63,7 +62,7 @@ async function callOf(argv: readonly string[], known: readonly string[], termina
 async function execute(typed: readonly string[], terminal: Terminal): Promise<ExitCode> {
   const named = commandIn(typed);
   const known = named === undefined ? [] : optionsOf(named).map(({ name }) => name);
-  const argv = withCurrentFlags(named?.name === 'maelstrom' ? withPlainDashes(typed) : typed, known);
+  const argv = named?.name === 'maelstrom' ? withPlainDashes(typed) : typed;
   const requestedBy = (call: Call): RequestedDocuments | undefined =>
     named && new RequestedDocuments(named, known, call);
   let documents: RequestedDocuments | undefined;

@@ -8,6 +8,7 @@ export type {
   CallDesign,
   CheckDesign,
   ComponentDesign,
+  Design,
   FaultDesign,
   FieldAddress,
   Problem,
@@ -22,7 +23,6 @@ export { defineComponent, type CustomComponent, type CustomComponentContext } fr
 export { designFromCompose } from './import/index.ts';
 export { designSchema } from './language/schema.ts';
 export { machinesOf, type ComponentMachines } from './machines.ts';
-export { parseDesign, type Design, type ParsedDesign } from './public-design.ts';
+export { parseDesign, type ParsedDesign } from './parse.ts';
 export { scenarioOf } from './scenario.ts';
 export { designToTypeScript } from './to-typescript.ts';
-export * from './deprecated.ts';

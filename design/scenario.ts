@@ -1,10 +1,7 @@
 /** Converts a parsed design to a scenario. */
-import { Behaviour } from '../sim/base/behaviour.ts';
 import { warning, type Warning } from '../sim/base/warning.ts';
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
 import { buildAudits } from './audits/index.ts';
-import { withBehaviour } from './core/legacy.ts';
-import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { originsOf } from './build/dependencies.ts';
 import { fastFailoverOf } from './build/fast-failover.ts';
@@ -27,18 +24,16 @@ import { warningsWithParams } from './validation/validate.ts';
 /**
  * Creates the scenario that a YAML design describes. Every field of the design is a parameter of the scenario.
  *
- * @param parsed A design that `parseDesign` returned without problems.
+ * @param design A design that `parseDesign` returned without problems.
  * @param custom The custom component types, by their names under `uses`.
  * @throws ConfigError if an entry of `custom` is not a function.
  */
-export function scenarioOf(parsed: Design, custom: Readonly<Record<string, CustomComponent>> = {}): Scenario {
-  const design = withoutAliases(parsed);
+export function scenarioOf(design: Design, custom: Readonly<Record<string, CustomComponent>> = {}): Scenario {
   const { name, question, seed } = design;
   for (const [type, build] of Object.entries(custom)) {
     if (typeof build !== 'function')
       throw new ConfigError(`uses.${type}`, build, 'a module whose default export is made with defineComponent');
   }
-  const diagnostics = warningsOf(design);
   const scenario = defineScenario({
     name,
     question,
@@ -47,8 +42,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
     recovery: false,
     ...(seed === undefined ? {} : { seed }),
     build({ world, params: given, duration }) {
-      const behaviour = 'behaviour' in world ? (world.behaviour as Behaviour) : Behaviour.current;
-      const effective = withBehaviour(withParams(design, given), behaviour);
+      const effective = withParams(design, given);
       world.links(networkOf(effective));
       const site = buildNodes(effective, { world, duration, custom, use: (models) => models });
       return { effective, site, ledger: buildLedger(site) };
@@ -63,7 +57,7 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
       ...buildLagMeters(site),
       standbyMarks(site),
     ],
-    warnings: (given) => diagnostics(given).map(({ message }) => message),
+    warnings: warningsOf(design),
     assumptions: (given) => assumptionNotes(withParams(design, given)),
     expect(given) {
       const { checks, also } = expectedViolations(design, given);
@@ -72,7 +66,6 @@ export function scenarioOf(parsed: Design, custom: Readonly<Record<string, Custo
   });
   return {
     ...scenario,
-    diagnostics,
     fastFailover: (given) => fastFailoverOf(withParams(design, given)),
     origins: (built, scope) => originsOf((built as { site: Site }).site, scope),
   };

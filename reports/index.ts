@@ -62,4 +62,3 @@ export { comparisonText } from './experiment/comparison-text.ts';
 export { experimentCsv } from './experiment/experiment-csv.ts';
 export { capacityPage, comparisonPage, sweepPage, type ExperimentHeader } from './experiment/experiment-page.ts';
 export { sweepText } from './experiment/sweep-text.ts';
-export * from './deprecated.ts';

@@ -4,7 +4,6 @@
  *
  * @module orrery/scenarios
  */
-import { underOldName } from '../compat/scenario-names.ts';
 import type { Scenario } from '../sim/index.ts';
 import absentMetrics from './absent-metrics.ts';
 import antiEntropy from './anti-entropy.ts';
@@ -291,9 +290,3 @@ const byName = (a: Scenario, b: Scenario): number => (a.name < b.name ? -1 : 1);
 
 /** The bundled scenarios, sorted by name. Those with async nodes are left out, because they need `inOwnTurn`. */
 export const bundledScenarios: readonly Scenario[] = scenarioGroups.flat().sort(byName);
-
-/** @deprecated Use `scenarioGroups`. Here, a scenario that has been renamed has its old name. */
-export const questions: readonly (readonly Scenario[])[] = scenarioGroups.map((group) => group.map(underOldName));
-
-/** @deprecated Use `bundledScenarios`. Here, a scenario that has been renamed has its old name. */
-export const scenarios: readonly Scenario[] = questions.flat().sort(byName);

@@ -12,7 +12,6 @@ import { buildCommonJs, FAST_GLOBALS, rejectSecondEngine, writeCommonJs } from '
 import { native } from './native-stdlib.mjs';
 import { ROOT, SHORT } from './sources.mjs';
 
-const MODELS = { in: 'compat/models.ts', out: 'models/index' };
 /** Production code imports it, so it shares no chunk with the engine, and is also built as CommonJS. */
 const ASSERT = 'programs/assert/index.ts';
 /** It shares no chunk, so that it adds no file to the start of other entry points. */
@@ -29,6 +28,8 @@ const EXECUTABLE = 'cli/orrery.ts';
 const THREAD = 'cli/boot/thread.ts';
 const PUBLIC = [
   'sim/index.ts',
+  'models/index.ts',
+  'design/index.ts',
   'testing/index.ts',
   'scenarios/index.ts',
   'reports/index.ts',
@@ -81,7 +82,7 @@ function subpaths() {
       target.default.slice('./dist/'.length, -'.js'.length),
       target['orrery-source'].slice('./'.length),
     ]);
-  const bundled = [MODELS, ASSERT, ...PRODUCT].map((entry) => entry.in ?? entry);
+  const bundled = [ASSERT, ...PRODUCT].map((entry) => entry.in ?? entry);
   return [...new Map([...topics, ...listed])]
     .map(([out, source]) => ({ in: source, out }))
     .filter((entry) => existsSync(join(ROOT, entry.in)) && !bundled.includes(entry.in));
@@ -91,10 +92,8 @@ function subpaths() {
 const OWN_FILES = {
   name: 'own-files',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /.*/ }, ({ path, kind, importer }) =>
-      kind === 'entry-point' || path.startsWith('./') || dirname(importer) === join(ROOT, 'compat')
-        ? undefined
-        : { path, external: true },
+    onResolve({ filter: /.*/ }, ({ path, kind }) =>
+      kind === 'entry-point' || path.startsWith('./') ? undefined : { path, external: true },
     ),
 };
 
@@ -151,8 +150,7 @@ async function writeSubpaths(folder) {
   for (const [path, { exports }] of Object.entries(metafile.outputs)) {
     const file = join(ROOT, path);
     mkdirSync(dirname(file), { recursive: true });
-    const bundle = dirname(file) === join(folder, 'design') ? '../models/index.js' : '../index.js';
-    const text = `export { ${exports.join(', ')} } from '${bundle}';\n`;
+    const text = `export { ${exports.join(', ')} } from '../index.js';\n`;
     writeFileSync(file, text);
     await writeCommonJs({ path: file, text });
   }
@@ -203,7 +201,7 @@ export async function buildEngine(folder) {
   const [product, hashing, libraries, executable] = await Promise.all([
     build({
       ...shared,
-      entryPoints: [...PRODUCT, MODELS],
+      entryPoints: PRODUCT,
       banner: { js: FAST_GLOBALS },
       metafile: true,
       plugins: [native, COMMANDS_TOGETHER, ENGINE_TOGETHER],
@@ -215,7 +213,7 @@ export async function buildEngine(folder) {
     build({ ...shared, entryPoints: [SEARCH_RELAY] }),
     build({ ...shared, entryPoints: [ASSERT] }),
     build({ ...commonJs, entryPoints: [ASSERT] }),
-    buildCommonJs({ ...shared, entryPoints: [...PUBLIC, MODELS], plugins: [native] }),
+    buildCommonJs({ ...shared, entryPoints: PUBLIC, plugins: [native] }),
     writeSubpaths(folder),
   ]);
   rejectSecondEngine(product.metafile, 'js');

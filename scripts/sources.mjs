@@ -18,7 +18,6 @@ const FOLDERS = [
   'project',
   'design',
   'learn',
-  'compat',
   'scenarios',
   'explain',
   'reports',

@@ -148,7 +148,8 @@ export {
   type ScenarioSpec,
   type WorldBuilder,
 } from './run/scenario.ts';
-export { run, type RunOptions } from './run/run.ts';
+export { run } from './run/run.ts';
+export type { RunOptions } from './run/run-options.ts';
 export { nemesisOf, topologyOf, type NemesisOf } from './run/topology-of.ts';
 export type { RunComponent } from './run/components.ts';
 export type { NodeComponent } from './world/node-component.ts';
@@ -173,4 +174,3 @@ export * from './faults/index.ts';
 export * from './check/index.ts';
 export * from './search/index.ts';
 export * from './experiment/index.ts';
-export * from './deprecated.ts';

@@ -5,7 +5,6 @@
 export * from './index.ts';
 
 export { nearest } from './base/nearest.ts';
-export { renamedTo, type RenamedOption } from './base/options.ts';
 export { checkIdOf, isCheckNamed } from './check/core/check-id.ts';
 export { SIMULATION_GAP, type ReportsGaps } from './check/core/gaps.ts';
 export { SET_UP_PROBLEMS, type ReportsSetUp } from './check/core/set-up-problems.ts';

@@ -116,6 +116,11 @@ describe('the default recovery check', () => {
   test('becomes a warning if the clients send nothing after the faults', () => {
     const ended = judged(service({ until: 8 }), fault);
     expect(ended.verdicts).toEqual([]);
-    expect(ended.warnings).toContain('recovery was not evaluated: clients sent no requests after the recovery period');
+    expect(ended.diagnostics).toContainEqual(
+      expect.objectContaining({
+        code: 'recovery-not-evaluated',
+        message: expect.stringContaining('clients sent no requests'),
+      }),
+    );
   });
 });

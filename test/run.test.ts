@@ -29,7 +29,6 @@ import {
   type RunResult,
   type ScenarioSpec,
   type ParamSpecs,
-  replayOptionsOf,
 } from '../sim/index.ts';
 import { toyScenario } from './support/toy-scenario.ts';
 
@@ -159,17 +158,17 @@ describe('a run', () => {
   });
 
   test('warns about anything that weakens its verdicts', () => {
-    expect(toy().warnings).toEqual([]);
-    expect(run({ ...toyScenario, checks: () => [], recovery: false }, { seed: 'x' }).warnings).toEqual([
-      'no check was evaluated in this run',
+    expect(toy().diagnostics).toEqual([]);
+    expect(run({ ...toyScenario, checks: () => [], recovery: false }, { seed: 'x' }).diagnostics).toMatchObject([
+      { code: 'no-checks' },
     ]);
     const late = run(toyScenario, {
       seed: 'x',
       faults: [pause({ node: 'client', at: '8s', for: '1s' }), pause({ node: 'client', at: '11s', for: '1s' })],
     });
-    expect(late.warnings).toEqual([
-      'recovery was not evaluated: the run would have to last 2s longer',
-      'F2 begins after the end of the run',
+    expect(late.diagnostics).toMatchObject([
+      { code: 'recovery-not-evaluated', message: expect.stringContaining('2s longer') },
+      { code: 'fault-without-effect', subject: 'F2' },
     ]);
   });
 
@@ -276,17 +275,6 @@ describe('a repro', () => {
   test('replays identically', () => {
     const repro = reproOf(toy({ limit: 200 }));
     expect(replay(toyScenario, parseRepro(JSON.parse(JSON.stringify(repro)))).outcome).toBe('identical');
-  });
-
-  test('of version 1 replays with its original random streams', () => {
-    const { streams: _none, ...old } = reproOf(toy({ limit: 200 }));
-    const { digest } = run(toyScenario, { ...replayOptionsOf(old), seed: old.seed, params: old.params, streams: 1 });
-    const read = parseRepro({ ...old, schemaVersion: 1, digest });
-    expect(digest).not.toBe(old.digest);
-    expect(read).toMatchObject({ schemaVersion: 2, streams: 1 });
-    const { outcome, result } = replay(toyScenario, read);
-    expect(outcome).toBe('identical');
-    expect(reproOf(result)).toEqual({ ...read, engine: result.version });
   });
 
   test('reports the outcome for a changed scenario', () => {

@@ -20,9 +20,7 @@ test('a link is broken if its file or heading is missing, or if it leaves the ba
 });
 
 test('the API reference covers every entry point that is not a wrapper for earlier releases', () => {
-  const sources = Object.values(readJson('package.json').exports)
-    .flatMap((entry) => entry['orrery-source'] ?? [])
-    .filter((path) => !path.startsWith('./compat/'));
+  const sources = Object.values(readJson('package.json').exports).flatMap((entry) => entry['orrery-source'] ?? []);
   const documented = readJson('scripts/site/typedoc.json').entryPoints.map((path) => path.replace('../../', './'));
   expect(documented).toEqual(expect.arrayContaining(sources));
 });

@@ -28,4 +28,3 @@ export { scenarioRuns } from './scenario-runs.ts';
 export { seeds } from './seeds.ts';
 export { topologies, type TopologiesOptions } from './topologies.ts';
 export { workloads, type PlannedOperation, type WorkloadsOptions } from './workloads.ts';
-export * from './deprecated.ts';

@@ -28,7 +28,7 @@ const inProperties = new Set<string>();
 export const expectManyRuns = (scenario: string): void => void inProperties.add(scenario);
 
 export function warnOnPass(result: RunResult): void {
-  const { scenario, verdicts, notApplicable = [], actorWarnings = [], diagnostics = [] } = result;
+  const { scenario, verdicts, notApplicable = [], actorWarnings = [], diagnostics } = result;
   const unreached = [
     ...verdicts.filter(({ kind, status }) => kind === 'sometimes' && status === 'violated'),
     ...notApplicable.filter(({ unmet }) => unmet),

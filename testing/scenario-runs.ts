@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import type { NemesisProfile } from '../sim/faults/nemesis/profile.ts';
 import { hasStormChecks } from '../sim/run/fault-window.ts';
 import { reactiveTurns } from '../sim/search/strategies/mixed-search.ts';
-import type { RunOptions } from '../sim/run/run.ts';
+import type { RunOptions } from '../sim/run/run-options.ts';
 import type { Scenario } from '../sim/run/scenario.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { canAim, FaultSchedules, schedulesOf, settingOf, type FaultSchedulesOptions } from './fault-schedules.ts';

@@ -6,7 +6,6 @@
  */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { currentName } from '../../compat/scenario-names.ts';
 import { sum } from '../../sim/base/collections.ts';
 import { inPackage } from '../../harness/host/package-paths.ts';
 import type * as Engine from '../../sim/index.ts';
@@ -46,9 +45,8 @@ export interface Searcher {
 async function searcherIn(folder: string, name: string): Promise<Searcher> {
   const load = (path: string): Promise<unknown> => import(pathToFileURL(join(folder, path)).href);
   const { nemesisOf, run, coverageOf } = (await load(ENGINE_BUNDLE)) as typeof Engine;
-  const { scenarios } = (await load('dist/scenarios/index.js')) as { readonly scenarios: readonly Scenario[] };
-  // Every release has this export, with the old names.
-  const scenario = scenarios.find((one) => currentName(one.name) === name);
+  const { bundledScenarios } = (await load('dist/scenarios/index.js')) as { bundledScenarios: readonly Scenario[] };
+  const scenario = bundledScenarios.find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`the build in ${folder} has no scenario ${name}`);
   const { profiles, draw } = nemesisOf(scenario);
   return {

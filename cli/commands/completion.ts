@@ -6,10 +6,8 @@
  * shell completes itself.
  */
 import { basename } from 'node:path';
-import { currentName } from '../../compat/scenario-names.ts';
 import { bundledList } from '../load/bundled-list.ts';
 import { COMMANDS, commandIn, type Command } from './registry.ts';
-import { deprecatedFlagsOf, withCurrentFlags } from '../args/deprecated-flags.ts';
 import { optionsOf, type KnownOption } from '../args/known-options.ts';
 import type { ListedParam, ListedScenario } from '../load/scenario-list.ts';
 
@@ -46,7 +44,7 @@ async function candidatesFor(before: readonly string[], current: string): Promis
   if (current.startsWith('-')) {
     const preferred = optionWords(options, before);
     // Other names of an option are offered only if no preferred name matches.
-    return preferred.some((word) => word.startsWith(current)) ? preferred : optionWords(options, before, otherNames);
+    return preferred.some((word) => word.startsWith(current)) ? preferred : optionWords(options, before, longAliases);
   }
   if (command !== undefined) return await wordsAfter(command, options, before);
   return before.some((word) => !word.startsWith('-') && word !== 'help') ? [] : [...COMMANDS.map(nameOf), 'help'];
@@ -55,12 +53,8 @@ async function candidatesFor(before: readonly string[], current: string): Promis
 const nameOf = ({ name }: Command): string => name;
 
 function optionNamed(word: string, options: readonly KnownOption[]): KnownOption | undefined {
-  const [current] = withCurrentFlags(
-    [word],
-    options.map(({ name }) => name),
-  );
   return options.find(({ name, aliases }) =>
-    [name, ...aliases].some((one) => current === `${one.length === 1 ? '-' : '--'}${one}`),
+    [name, ...aliases].some((one) => word === `${one.length === 1 ? '-' : '--'}${one}`),
   );
 }
 
@@ -76,11 +70,7 @@ function optionWords(
     .flatMap((option) => namesOf(option).map((name) => (option.isOn ? `--no-${name}` : `--${name}`)));
 }
 
-/** Returns an option's long aliases and deprecated names. */
-const otherNames = ({ name, aliases }: KnownOption): readonly string[] => [
-  ...aliases.filter((alias) => alias.length > 1),
-  ...deprecatedFlagsOf([name]).map(([old]) => old),
-];
+const longAliases = ({ aliases }: KnownOption): readonly string[] => aliases.filter((alias) => alias.length > 1);
 
 async function wordsAfter(
   command: Command,
@@ -127,7 +117,7 @@ function paramWords(params: readonly ListedParam[], current: string): string[] {
 
 /** Returns the parameters of the first bundled scenario named in `words`. Completion never executes a user's file. */
 async function paramsOf(words: readonly string[]): Promise<readonly ListedParam[]> {
-  return (await bundledScenarios()).find(({ name }) => words.map(currentName).includes(name))?.params ?? [];
+  return (await bundledScenarios()).find(({ name }) => words.includes(name))?.params ?? [];
 }
 
 const bundledScenarios = async (): Promise<readonly ListedScenario[]> => (await bundledList()).flat();

@@ -42,7 +42,7 @@ export async function showJourney(
       tasks.map(async ({ design, ...task }) => {
         const { path, params } = task;
         const policy = await warningPolicyOf({ file: resolve(path), scenario: design }, {});
-        const notices = commonWarnings({ params: paramsOf(design), diagnostics: warningsOf(design) }, [params]).map(
+        const notices = commonWarnings({ params: paramsOf(design), warnings: warningsOf(design) }, [params]).map(
           (one) => ({ ...one, message: `${path}, ${one.message}` }),
         );
         const step = await withContext(path, onThread('journey', design, { ...task, limit }));

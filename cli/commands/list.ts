@@ -69,11 +69,10 @@ export async function listScenarios({ words, json, bundled }: ListArguments, cal
 
 const toJson = (listing: Listing, matches: Matches): readonly object[] =>
   matches.map(({ scenario, missing }) => {
-    const { name, aliases = [], title, question, explanation, fixedBy, fixes, tags, params, seed } = scenario;
+    const { name, title, question, explanation, fixedBy, fixes, tags, params, seed } = scenario;
     const variants = listing.find((file) => file.includes(scenario)) ?? [];
     return {
       name,
-      aliases,
       title: title ?? null,
       question,
       explanation: explanation ?? null,
@@ -96,7 +95,7 @@ function matchBlocks(
   width: number | undefined,
 ): readonly (readonly string[])[] {
   const all = matches.map(({ scenario }) => scenario);
-  const exact = all.find(({ name, aliases }) => all.length === 1 || name === query || aliases?.includes(query));
+  const exact = all.find(({ name }) => all.length === 1 || name === query);
   const details = exact === undefined ? [] : [linesOf(exact, style, true, width)];
   const others = all.filter((one) => one !== exact);
   const limit = exact === undefined ? MAX_MATCHES.alone : MAX_MATCHES.belowDetails;

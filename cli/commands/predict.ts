@@ -51,7 +51,7 @@ export async function predictDesign(
     ...(args.param ?? []),
   ].join(', ');
   terminal.err(`seed ${seed} · ${design.name} · ${changes}`);
-  const notices = commonWarnings({ params: paramsOf(design), diagnostics: warningsOf(design) }, [params]);
+  const notices = commonWarnings({ params: paramsOf(design), warnings: warningsOf(design) }, [params]);
   const policy = await warningPolicyOf({ file: resolve(path), scenario: design }, {});
   const hasCurve = outlets.some(({ format }) => format === 'html');
   const question = { seed, load, slower, params, replications, hasCurve };

@@ -2,8 +2,6 @@
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { HISTORY_FORMATS } from '../../sim/history/read/history-format.ts';
 import { checkHistoryOptions } from '../args/check-history-options.ts';
-import { deprecatedFlagsOf } from '../args/deprecated-flags.ts';
-import { optionsOf } from '../args/known-options.ts';
 import { importOptions } from '../args/import-options.ts';
 import { initOptions } from '../args/init-options.ts';
 import { capacityOptions, compareOptions, EXPERIMENT_REPORTERS, sweepOptions } from '../args/experiment-options.ts';
@@ -91,12 +89,10 @@ async function inferArgument({ name, inferred }: Command, args: ArgumentsCamelCa
   return { [inferred]: Array.isArray(args[inferred]) ? [word] : word };
 }
 
-/** Adds a command's examples and default scenario to its help, and a pointer from each deprecated flag to its replacement. */
+/** Adds a command's examples and default scenario to its help. */
 function addHelpFooter(parser: Argv, described: Command): void {
   if (described.inferred !== undefined) parser.epilogue('Without an argument, it uses the project’s only scenario.');
   parser.example(EXAMPLES[described.name] ?? []);
-  for (const [old, current] of deprecatedFlagsOf(optionsOf(described).map(({ name }) => name)))
-    parser.epilogue(`Deprecated: --${old} (use --${current})`);
 }
 
 /** Defines a command that takes scenario names. The project's scenarios take precedence over bundled ones. */

@@ -13,7 +13,7 @@ import { chosenReporters, folderOf, reportAll, reportEntry, documentOnStdout } f
 import { debugReplay, failureTime } from '../run/debug-replay.ts';
 import { messageOf } from '../../harness/host/error-location.ts';
 import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
-import { searchNeighbours } from '../run/search-neighbours.ts';
+import { searchNeighbours } from './search-neighbours.ts';
 import { execute } from '../run/run-threads.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';

@@ -27,7 +27,7 @@ import {
 } from '../run/reporters.ts';
 import { runAll } from '../run/run-all.ts';
 import { execute } from '../run/run-threads.ts';
-import { searchNeighbours } from '../run/search-neighbours.ts';
+import { searchNeighbours } from './search-neighbours.ts';
 import { changeLines } from '../run/stale-repro.ts';
 import { RunFiles } from '../run/output-files.ts';
 import { type RunPlan, brokenEntry } from '../run/run-one.ts';

@@ -134,7 +134,7 @@ function loadStep(sessions: readonly SessionSummary[], { documentAdvice }: Scena
 
 function stepOf(plan: ScenarioPlan, run: FirstRun, folder: string): string | undefined {
   const problems = setUpProblemsOf(run);
-  const { sessions = [], diagnostics = [] } = run;
+  const { sessions = [], diagnostics } = run;
   const install = problems.length > 0 ? installCommands(plan, folder) : [];
   if (install.length > 0) return `install the missing packages: ${install.join(' && ')}`;
   const exits = exitsOf(run).map(({ node, text }) => ({ scope: node, message: text }));

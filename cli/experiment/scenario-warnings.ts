@@ -7,7 +7,7 @@ import type { Terminal } from '../host/terminal.ts';
 
 /** Returns the warnings that all `configurations` have. An option that matters in one of them is not reported. */
 export function commonWarnings(
-  scenario: Pick<Scenario, 'params' | 'warnings' | 'diagnostics'>,
+  scenario: Pick<Scenario, 'params' | 'warnings'>,
   configurations: readonly Readonly<Record<string, unknown>>[],
 ): readonly Warning[] {
   let common: readonly Warning[] | undefined;

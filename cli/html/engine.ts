@@ -4,11 +4,10 @@
  * the code that was loaded, even if its file has changed since.
  */
 import { fileURLToPath } from 'node:url';
-import { currentName } from '../../compat/scenario-names.ts';
 import { scenarioFile } from '../../harness/host/package-paths.ts';
 import { usesAsyncNodes } from '../load/entry-points.ts';
 import { type LoadedScenario, hasPrograms } from '../../harness/load/loaded-scenario.ts';
-import { bundleForPages, type PageScenario } from './scenario-bundle.ts';
+import { bundleForPages } from './scenario-bundle.ts';
 import { singleModule } from '../load/single-scenario.ts';
 
 /**
@@ -20,22 +19,11 @@ function fileOf({ scenario: { name } }: LoadedScenario): string {
   return built === undefined ? scenarioFile(name) : fileURLToPath(built);
 }
 
-/** Returns the module of a bundled scenario. A run under an old name needs a module that offers that name. */
-function moduleOf(one: LoadedScenario): PageScenario {
-  const { name } = one.scenario;
-  if (currentName(name) === name) return { file: fileOf(one) };
-  const [file, current, old] = [fileOf(one), currentName(name), name].map((text) => JSON.stringify(text));
-  return {
-    code: `import variants from ${file};
-export default { ...[variants].flat().find(({ name }) => name === ${current}), name: ${old} };`,
-  };
-}
-
 /** A browser cannot run promise jobs on demand, as async nodes require. */
 const hasAsyncNodes = ({ bundle, scenario }: LoadedScenario): boolean =>
   bundle === undefined ? scenario.tags?.includes('async nodes') === true : usesAsyncNodes(bundle);
 
-const keyOf = (one: LoadedScenario): string => one.bundle ?? JSON.stringify(moduleOf(one));
+const keyOf = (one: LoadedScenario): string => one.bundle ?? fileOf(one);
 
 /** Returns the scenario with the script for its reports. */
 export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenario> {
@@ -50,7 +38,9 @@ export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenari
 export async function withPageEngines(loaded: readonly LoadedScenario[]): Promise<LoadedScenario[]> {
   const wanted = loaded.filter((one) => !hasAsyncNodes(one));
   // Variants of one scenario share a file, and therefore a script.
-  const ours = new Map(wanted.filter(({ bundle }) => bundle === undefined).map((one) => [keyOf(one), moduleOf(one)]));
+  const ours = new Map(
+    wanted.filter(({ bundle }) => bundle === undefined).map((one) => [keyOf(one), { file: fileOf(one) }]),
+  );
   // Programs always need Node, which the bundler would only report after reading all their runtime.
   const own = [...new Set(wanted.flatMap(({ bundle }) => bundle ?? []))].filter((code) => !hasPrograms(code));
   const parts = new Map<string, string>();

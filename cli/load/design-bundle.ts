@@ -11,13 +11,7 @@ const { url } = ENTRY_POINTS.find(({ name }) => name === 'orrery/design') as Ent
 const PREFIX = `import { scenarioOf } from ${JSON.stringify(url)};\nexport default scenarioOf(`;
 const SUFFIX = ', {});\n';
 
-const STORED_KEYS: Readonly<Record<string, string>> = { components: 'parts', checks: 'promises' };
-
-/** Repros hold a digest of this JSON, so it has the same keys in every release. */
-export const designJson = (design: Design): string =>
-  JSON.stringify(Object.fromEntries(Object.entries(design).map(([key, value]) => [STORED_KEYS[key] ?? key, value])));
-
-export const designBundle = (design: Design): string => PREFIX + designJson(design) + SUFFIX;
+export const designBundle = (design: Design): string => PREFIX + JSON.stringify(design) + SUFFIX;
 
 /** Returns the design in a bundle as JSON, or undefined if `designBundle` did not create the bundle. */
 export const designJsonIn = (bundle: string): string | undefined =>

@@ -31,22 +31,11 @@ const entry = (name: string, module: string, source = `${module}.ts`): EntryPoin
 
 const models = readdirSync(inPackage('models')).filter((module) => existsSync(inPackage(`models/${module}/index.ts`)));
 
-/** The subpaths of `orrery/models` that re-export names from other modules for compatibility. */
-const COMPATIBLE = ['applications', 'documents', 'parts'];
-
 export const ENTRY_POINTS: readonly EntryPoint[] = [
   entry('orrery', 'sim/index'),
   ...['faults', 'check', 'search', 'experiment'].map((module) => entry(`orrery/${module}`, `sim/${module}/index`)),
-  entry('orrery/models', 'models/index', 'compat/models.ts'),
-  ...[...new Set([...models, ...COMPATIBLE])]
-    .sort()
-    .map((topic) =>
-      entry(
-        `orrery/models/${topic}`,
-        `models/${topic}/index`,
-        COMPATIBLE.includes(topic) ? `compat/${topic}.ts` : undefined,
-      ),
-    ),
+  entry('orrery/models', 'models/index'),
+  ...models.toSorted().map((topic) => entry(`orrery/models/${topic}`, `models/${topic}/index`)),
   entry('orrery/design', 'design/index'),
   entry('orrery/scenarios', 'scenarios/index'),
   entry('orrery/programs', 'programs/index', 'entries/programs.ts'),

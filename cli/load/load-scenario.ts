@@ -11,9 +11,9 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
-import { currentName, SCENARIO_FILES, underOldName } from '../../compat/scenario-names.ts';
 import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
+import { digestedText } from '../../sim/migration/index.ts';
 import { watchLastingState } from '../../sim/run/lasting-state.ts';
 import type { ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 import { accepting, withAcceptedComment, withoutAcceptedComment } from './accepted-callbacks.ts';
@@ -25,7 +25,7 @@ import { isMissingFunction, nodeModulesPlugin, withModuleAdvice } from './node-m
 import { wasmPlugin } from './wasm-plugin.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
-import { scenarioFile, inPackage } from '../../harness/host/package-paths.ts';
+import { inPackage } from '../../harness/host/package-paths.ts';
 import { ENTRY_POINTS, inFolder, entryPointPlugin, withEntryNames, withRunningEngine } from './entry-points.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
@@ -95,10 +95,9 @@ export async function resolveScenarios(
   return found;
 }
 
-/** A bundled scenario may have been loaded twice: alone and with all the others, or under both of its names. */
+/** A bundled scenario may have been loaded twice: alone and with all the others. */
 const isSame = (a: LoadedScenario, b: LoadedScenario): boolean =>
-  a.scenario === b.scenario ||
-  (!a.bundle && !b.bundle && currentName(a.scenario.name) === currentName(b.scenario.name));
+  a.scenario === b.scenario || (!a.bundle && !b.bundle && a.scenario.name === b.scenario.name);
 
 async function byPath(word: string): Promise<LoadedScenario[]> {
   const { path, name } = parseFileArgument(word) ?? { path: word };
@@ -114,27 +113,16 @@ async function byPath(word: string): Promise<LoadedScenario[]> {
   );
 }
 
-/**
- * Falls back to the bundled scenarios that a missing file stands for, and reports that on stderr. These are all
- * scenarios of a bundled file that has been renamed, or else the scenario that is named like the file. If `wanted` is
- * given, no other scenario is returned.
- */
-export async function bundledFallback(path: string, wanted?: string): Promise<LoadedScenario[]> {
-  const stem = nameIn(path);
-  const renamed = basename(dirname(resolve(path))) === 'scenarios' ? SCENARIO_FILES.get(stem) : undefined;
-  const all = await bundledScenarios();
-  const candidates =
-    renamed === undefined
-      ? [...all, ...all.map(underOldName)].filter(({ name }) => name === stem).slice(0, 1)
-      : all.filter(({ name }) => nameIn(scenarioFile(name)) === renamed).map(underOldName);
-  const found = candidates.filter(({ name }) => wanted === undefined || name === wanted);
-  for (const { name } of found)
-    terminalOf(process, process.argv).err(`${path} does not exist; using the bundled scenario ${name}`);
-  return found.map((scenario) => ({ scenario }));
+/** Falls back to the bundled scenario that a missing file stands for, if there is one, and reports that on stderr. */
+export async function bundledFallback(path: string, name = nameIn(path)): Promise<LoadedScenario[]> {
+  const scenario = (await bundledScenarios()).find((one) => one.name === name);
+  if (scenario === undefined) return [];
+  terminalOf(process, process.argv).err(`${path} does not exist; using the bundled scenario ${name}`);
+  return [{ scenario }];
 }
 
 /** `scenarios/split-brain.ts` → `split-brain`. */
-const nameIn = (path: string): string => basename(path, EXTENSIONS.includes(extname(path)) ? extname(path) : '');
+export const nameIn = (path: string): string => basename(path, EXTENSIONS.includes(extname(path)) ? extname(path) : '');
 
 async function byName(word: string): Promise<readonly LoadedScenario[]> {
   const single = await singleScenario(word);
@@ -142,10 +130,7 @@ async function byName(word: string): Promise<readonly LoadedScenario[]> {
   const own = ownScenarios.getStore();
   const { loaded, failures } = (await own?.load()) ?? { loaded: [], failures: [] };
   const mine = loaded.filter(({ scenario }) => matchesWildcards(scenario.name, word));
-  const theirs = bundled.flatMap(({ scenario }) => {
-    const named = [scenario, underOldName(scenario)].find((one) => matchesWildcards(one.name, word));
-    return named === undefined ? [] : [{ scenario: named }];
-  });
+  const theirs = bundled.filter(({ scenario }) => matchesWildcards(scenario.name, word));
   if (mine.length > 0) {
     if (theirs.length > 0) own?.notify(`using the project’s scenario ${word}; pass --bundled for the bundled one`);
     return mine;
@@ -204,7 +189,8 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
   const exported = await (json === undefined
     ? importCode(bundle, path, data, dropped)
     : loading(path, () => scenarioOfJson(json)));
-  const code = json === undefined ? await codeDigest(bundle, data) : textDigest(json);
+  const code =
+    json === undefined ? await codeDigest(bundle, data) : textDigest(designJsonIn(digestedText(bundle)) as string);
   const list = Array.isArray(exported) ? (exported as unknown[]) : [exported];
   if (list.length === 0) throw new ConfigError(`${path}: default export`, exported, 'at least one scenario');
   const warnings = [...unusedFlows(bundle), ...dropped];
@@ -219,7 +205,7 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
 async function codeDigest(bundle: string, data: DataFiles): Promise<string> {
   const { createHash } = await import('node:crypto');
   return createHash('sha256')
-    .update(placeless(bundle) + data.fingerprint)
+    .update(digestedText(placeless(bundle)) + data.fingerprint)
     .digest('hex')
     .slice(0, 16);
 }

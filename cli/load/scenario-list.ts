@@ -1,5 +1,4 @@
 /** Describes scenarios as plain data, for `orrery list` and shell completion. */
-import { oldName } from '../../compat/scenario-names.ts';
 import { allGroups } from './bundled-scenarios.ts';
 import { durationText, hasOpenParams, type Param, type Scenario } from '../../sim/internal.ts';
 
@@ -16,8 +15,6 @@ export interface ListedParam {
 export interface ListedScenario {
   readonly name: string;
   readonly title?: string | undefined;
-  /** The old names of a bundled scenario. */
-  readonly aliases?: readonly string[];
   readonly question: string;
   readonly explanation?: string | undefined;
   readonly fixedBy: readonly string[];
@@ -64,6 +61,4 @@ export const toListedScenario = ({
 
 /** Returns the bundled scenarios, with the variants of each design grouped together. */
 export const bundledList = (): readonly (readonly ListedScenario[])[] =>
-  allGroups.map((variants) =>
-    variants.map(toListedScenario).map((one) => ({ ...one, aliases: [oldName(one.name) ?? []].flat() })),
-  );
+  allGroups.map((variants) => variants.map(toListedScenario));

@@ -3,13 +3,14 @@
  * and also as the user typed it, so that the repro can move alone.
  */
 import { existsSync, statSync } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
-import { currentName } from '../../compat/scenario-names.ts';
+import { basename, dirname, relative, resolve } from 'node:path';
 import { printable } from '../../explain/base/printable.ts';
 import { ConfigError, type ReproSource } from '../../sim/index.ts';
+import { currentScenarioName } from '../../sim/migration/index.ts';
 import {
   bundledFallback,
   loadFile,
+  nameIn,
   parseFileArgument,
   resolveScenarios,
   withProjectScenarios,
@@ -53,7 +54,9 @@ export async function scenarioFrom(
     if (one !== undefined) return one;
     others ??= `${relative('.', place)} defines ${loaded.map(({ scenario }) => scenario.name).join(', ')}`;
   }
-  const [bundled] = await bundledFallback(wanted.file, wanted.scenario);
+  // The file may be that of a bundled scenario in a checkout of Orrery.
+  const mayBeBundled = basename(dirname(wanted.file)) === 'scenarios' || nameIn(wanted.file) === wanted.scenario;
+  const [bundled] = mayBeBundled ? await bundledFallback(wanted.file, currentScenarioName(wanted.scenario)) : [];
   if (bundled !== undefined) return bundled;
   const shown = places.map((place) => pathFrom('.', place)).join(', ');
   const what = `a file that defines the scenario ${wanted.scenario}: ${others ?? `found none at ${shown}`}`;
@@ -77,10 +80,6 @@ async function announce(file: string, storedFile: string, terminal: Terminal): P
 function named(loaded: readonly LoadedScenario[], name: string, field: string, value: string): LoadedScenario {
   const one = loaded.find(({ scenario }) => scenario.name === name);
   if (one !== undefined) return one;
-  const renamed = loaded.find(
-    ({ scenario, file }) => file === undefined && currentName(scenario.name) === currentName(name),
-  );
-  if (renamed !== undefined) return renamed;
   const found = loaded.map(({ scenario }) => scenario.name).join(', ');
   throw new ConfigError(field, value, `the scenario ${name}, not ${found}`);
 }

@@ -1,6 +1,5 @@
 /** Loads one bundled scenario without the others. The build bundles each one with only the models that it uses. */
 import { existsSync, readFileSync } from 'node:fs';
-import { currentName } from '../../compat/scenario-names.ts';
 import type { Scenario } from '../../sim/index.ts';
 import { scenarioStems } from '../../harness/host/package-paths.ts';
 
@@ -28,10 +27,10 @@ export function mainModels(name: string): string | undefined {
   return mains[file.href.slice(FOLDER.href.length)];
 }
 
-/** Returns the scenario with this current or old name, or undefined if it has no built module. */
+/** Returns the scenario with this name, or undefined if it has no built module. */
 export async function singleScenario(name: string): Promise<Scenario | undefined> {
   const file = singleModule(name);
   if (file === undefined) return undefined;
   const { default: held } = (await import(file.href)) as { readonly default: Scenario | readonly Scenario[] };
-  return [held].flat().find((scenario) => scenario.name === currentName(name));
+  return [held].flat().find((scenario) => scenario.name === name);
 }

@@ -1,5 +1,4 @@
 /** Advice for an unknown scenario name: its correct spelling, or else the best matches for its words. */
-import { SCENARIO_NAMES } from '../../compat/scenario-names.ts';
 import { ScenarioSearch, type Searchable } from '../../reports/base/scenario-search.ts';
 import { VOCABULARY } from '../../reports/base/search-words.ts';
 import { nearest } from '../../sim/base/nearest.ts';
@@ -10,7 +9,7 @@ const MAX_SUGGESTIONS = 3;
 export function suggestScenarios(word: string, scenarios: readonly Searchable[]): string {
   const all = [...scenarios, ...listedClassics()];
   const names = all.map(({ name }) => name);
-  const meant = nearest(word, names) ?? SCENARIO_NAMES.get(nearest(word, [...SCENARIO_NAMES.keys()]) ?? '');
+  const meant = nearest(word, names);
   if (meant !== undefined) return `did you mean ${meant}?`;
   const search = new ScenarioSearch(all, VOCABULARY);
   const best = search.isEmpty(word) ? [] : search.find(word).slice(0, MAX_SUGGESTIONS);

@@ -10,7 +10,6 @@ import { ConfigError } from '../../sim/base/errors.ts';
 import { readText } from '../../harness/host/files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { classicFile } from './classic-designs.ts';
-import { designJson } from './design-bundle.ts';
 import { isYamlFile } from '../../harness/load/loaded-scenario.ts';
 
 /** Resolves the argument of a command that takes only designs: a YAML file, or the name of a classic design. */
@@ -68,9 +67,9 @@ function missingModules({ uses, places }: Design, folder: string): readonly Prob
 function moduleOf(design: Design): string {
   const uses = Object.entries(design.uses);
   return [
-    "import { scenarioOf } from 'orrery/models/documents';",
+    "import { scenarioOf } from 'orrery/design';",
     ...uses.map(([, file], i) => `import own${i} from ${JSON.stringify(file)};`),
-    `export default scenarioOf(${designJson(design)}, { ${uses.map(([name], i) => `${JSON.stringify(name)}: own${i}`).join(', ')} });`,
+    `export default scenarioOf(${JSON.stringify(design)}, { ${uses.map(([name], i) => `${JSON.stringify(name)}: own${i}`).join(', ')} });`,
   ].join('\n');
 }
 

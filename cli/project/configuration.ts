@@ -1,14 +1,7 @@
 /** Reads and validates `orrery.config.*`, which is found in the current folder or a parent. */
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import {
-  checkOptions,
-  ConfigError,
-  oneOf,
-  renamedTo,
-  type OptionFields,
-  type ProjectConfig,
-} from '../../sim/internal.ts';
+import { checkOptions, ConfigError, oneOf, type OptionFields, type ProjectConfig } from '../../sim/internal.ts';
 import { REPORTERS } from '../args/run-options.ts';
 import { PAGES } from '../args/shared-options.ts';
 import { parseWallTime, requireInteger } from '../../harness/host/parse-values.ts';
@@ -23,7 +16,6 @@ const FIELDS: OptionFields<ProjectConfig> = {
   reporters: true,
   jobs: true,
   timeout: true,
-  limit: renamedTo('timeout'),
   pages: true,
 };
 
@@ -65,7 +57,7 @@ function checked(given: unknown, where: string): ProjectConfig {
   }
   if (jobs !== undefined) requireInteger(`${where}.jobs`, jobs);
   checkOptionLimit('jobs', jobs, `${where}.jobs`);
-  const timeoutField = `${where}.${Object.hasOwn(given as object, 'limit') ? 'limit' : 'timeout'}`;
+  const timeoutField = `${where}.timeout`;
   if (timeout !== undefined && !isTexts([timeout]))
     throw new ConfigError(timeoutField, timeout, 'a duration such as 30s');
   if (timeout !== undefined) parseWallTime(timeoutField, timeout);

@@ -3,11 +3,11 @@ import { printable } from '../../explain/base/printable.ts';
 import { unmetPrecondition } from '../../sim/check/core/not-evaluated.ts';
 import type { Repro, RunResult } from '../../sim/index.ts';
 import { matchesRoute, type RouteSummary } from '../../sim/run/session-summary.ts';
+import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
 import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { hasSameFiles, hasSameScenario, isOldFailure } from '../../harness/load/old-repros.ts';
 import type { RunEntry } from '../../reports/index.ts';
 import { oldReproWarning, unchangedCodeText } from '../../reports/model/old-repros.ts';
-import { diagnosticsOf, warningFields } from '../../sim/base/warning.ts';
 import type { KeptRepro } from './kept-repro.ts';
 import { changedUses } from '../../harness/load/uses.ts';
 
@@ -57,6 +57,13 @@ export function undecidedIfStale(result: RunResult, repro: Repro): RunResult {
   return undecided(result, `${missed.join('; ')}, so this run does not show that the bug is fixed. ${advice}`);
 }
 
+/** Returns the flag of the search that can find a repro's failure again. Only a plain search plans new experiments. */
+function searchFlagFor({ order, experiment, violated }: Repro): '--order' | '--from' | undefined {
+  if (order !== undefined) return '--order';
+  const needsExperiment = Object.values(EXPERIMENT_CHECKS).some((check) => violated.includes(check));
+  return needsExperiment && experiment === undefined ? undefined : '--from';
+}
+
 /**
  * Returns the result of a run that has the faults of a repro, and overrides its parameters with `given`. If the repro
  * is from another release, a pass needs changed code and a search of its neighbours.
@@ -70,14 +77,12 @@ export function comparedWithRepro(
   if (run.status !== 'held' || !isOldFailure(repro)) return { result: undecidedIfStale(run, repro) };
   if (hasSameScenario(one, repro, given) && hasSameFiles(repro, run.uses))
     return { result: undecided(run, unchangedCodeText(path, repro.engine)) };
-  if (neighboursHold) {
-    const diagnostics = [...diagnosticsOf(run), oldReproWarning(path, repro.engine)];
-    return { result: { ...run, ...warningFields(diagnostics) } };
-  }
-  const isOfOrder = repro.order !== undefined;
-  const advice = `Search again with ${isOfOrder ? '--order' : '--from'}`;
+  if (neighboursHold)
+    return { result: { ...run, diagnostics: [...run.diagnostics, oldReproWarning(path, repro.engine)] } };
+  const flag = searchFlagFor(repro);
+  const advice = flag === undefined ? 'Search again' : `Search again with ${flag}`;
   const result = undecided(run, `Orrery ${repro.engine} wrote ${path}, so its pass alone shows no fix. ${advice}`);
-  return isOfOrder ? { result } : { result, needsNeighbours: true };
+  return flag === '--from' ? { result, needsNeighbours: true } : { result };
 }
 
 /** Another release may bundle or parse the same files differently, so its digest of the code proves no change. */

@@ -1,5 +1,4 @@
 /** The audits of a design, other than its ledger. They report facts of the run, and apply no objective of their own. */
-import { warningFields } from '../../sim/base/warning.ts';
 import type { Audit, RunView } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import type { Topology } from '../framework/site.ts';
@@ -23,7 +22,7 @@ const auditOf = (findersOf: (view: RunView) => readonly Finder[]): Audit => ({
     return (verdicts) =>
       verdicts.some(({ status }) => status === 'violated')
         ? {}
-        : warningFields(finders.flatMap((find) => find(verdicts)));
+        : { warnings: finders.flatMap((find) => find(verdicts)) };
   },
 });
 

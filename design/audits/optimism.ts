@@ -3,7 +3,7 @@
  * is repeated without it, so a warning is never a guess.
  */
 import { FirstValues, sum } from '../../sim/base/collections.ts';
-import { warning, warningFields, type Warning } from '../../sim/base/warning.ts';
+import { warning, type Warning } from '../../sim/base/warning.ts';
 import {
   durationText,
   type Audit,
@@ -199,7 +199,7 @@ export function optimismAudit(design: Design, topology: Topology): Audit {
     begin(view) {
       const watched = new Map(all.map((one) => [one, watch(one, topology, view, 'arrived')]));
       const isUsed = (one: Assumption): boolean => watched.get(one)?.() !== 0;
-      return (verdicts, rerun) => warningFields(warningsOf(all, isUsed, verdicts, rerun));
+      return (verdicts, rerun) => ({ warnings: warningsOf(all, isUsed, verdicts, rerun) });
     },
   };
 }

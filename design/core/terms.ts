@@ -1,11 +1,12 @@
 /** The alias mechanism of the YAML language. Every key, component type, fault type and enum value is a `Term`, and is looked up here. */
 import { nearest } from '../../sim/internal.ts';
+import { currentYamlNames } from '../../sim/migration/index.ts';
 
 /** A word of the language, with all its accepted spellings. Spellings are in the form that `plainName` returns. */
 export interface Term<K extends string = string> {
   /** The preferred spelling. Messages, the schema and the manual show only this one. */
   readonly name: string;
-  /** The spelling that a `Design` stores. It never changes, because programs read it. If it differs from `name`, it is deprecated in YAML. */
+  /** The key under which a `Design` stores it. It never changes, because repros hold a digest of the design. */
   readonly key: K;
   /** Other accepted spellings. */
   readonly synonyms: readonly string[];
@@ -29,10 +30,6 @@ export const plainName = (name: string): string =>
     .toLowerCase()
     .replaceAll(/[\s_-]+/g, ' ');
 
-/** Returns the accepted spellings other than the preferred one. */
-export const aliasesOf = ({ name, key, synonyms }: Term): readonly string[] =>
-  key === name ? synonyms : [key, ...synonyms];
-
 export const namesOf = (terms: readonly Term[]): readonly string[] => terms.map(({ name }) => name);
 
 /** The ending of a product's setting whose value is in milliseconds, as in `session.timeout.ms`. */
@@ -43,20 +40,22 @@ const joined = (spelling: string): string => spelling.replaceAll(/ |\.(?!\d)/g, 
 /** Finds a term by any of its spellings. The words may also be joined, as in `readQuorum` or `min.insync.replicas`. */
 export function findTerm<T extends Term>(terms: readonly T[], written: string): T | undefined {
   const spelling = plainName(written);
-  const exact = terms.find(
-    ({ name, key, synonyms }) => name === spelling || key === spelling || synonyms.includes(spelling),
-  );
+  const exact = terms.find(({ name, synonyms }) => name === spelling || synonyms.includes(spelling));
   if (exact !== undefined) return exact;
   const forms = [spelling, spelling.replace(IN_MILLISECONDS, '')].map(joined);
   const matches = (one: string): boolean => one[0] === spelling[0] && forms.includes(joined(one));
-  return terms.find(({ name, key, synonyms }) => matches(name) || matches(key) || synonyms.some(matches));
+  const current = terms.find(({ name, synonyms }) => matches(name) || synonyms.some(matches));
+  if (current !== undefined) return current;
+  // Only a term that has been renamed has an old spelling, although other terms have the same name.
+  const names = currentYamlNames(matches);
+  return terms.find(({ name, key }) => key !== name && names.includes(name));
 }
 
 /** Finds the term that has the spelling closest to a misspelt word. Earlier terms win a tie. */
 export function nearestTerm<T extends Term>(terms: readonly T[], written: string): T | undefined {
   const spelling = nearest(
     plainName(written),
-    terms.flatMap((one) => [one.name, ...aliasesOf(one)]),
+    terms.flatMap((one) => [one.name, ...one.synonyms]),
   );
-  return terms.find((one) => one.name === spelling || aliasesOf(one).some((alias) => alias === spelling));
+  return terms.find((one) => one.name === spelling || one.synonyms.some((alias) => alias === spelling));
 }

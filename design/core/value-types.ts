@@ -4,7 +4,7 @@
  */
 import { s, type Distribution } from '../../sim/index.ts';
 import { normalise, NUMBER, phrase, SPAN, span, TIME_UNIT, type Syntax } from '../../sim/slo/syntax.ts';
-import { aliasesOf, findTerm, namesOf, term, type Term } from './terms.ts';
+import { findTerm, namesOf, term, type Term } from './terms.ts';
 
 export { normalise, NUMBER, phrase, SPAN, span };
 export type { LatencyTarget } from '../../sim/slo/slo-targets.ts';
@@ -162,7 +162,7 @@ export const yesOrNo: ValueType<boolean> = {
 export function oneOf<const K extends string>(...given: readonly (K | Term<K>)[]): ValueType<K> {
   const choices = given.map((choice) => (typeof choice === 'string' ? term(choice) : choice) as Term<K>);
   const names = namesOf(choices);
-  const aliases = choices.flatMap(aliasesOf);
+  const aliases = choices.flatMap(({ synonyms }) => synonyms);
   // Editors that follow YAML 1.1 read `yes` and `no` as booleans.
   const preferred = { enum: names.includes('yes') ? [...names, true, false] : names };
   return {

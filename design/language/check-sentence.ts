@@ -1,10 +1,10 @@
 /** Applies the SLO grammar to all checks of the language. YAML designs and `--slo` share it. */
 import { ConfigError } from '../../sim/index.ts';
 import { splitSentence, type SplitSentence } from '../../sim/slo/sentence.ts';
-import { aliasesOf, findTerm } from '../core/terms.ts';
+import { findTerm } from '../core/terms.ts';
 import { CHECK_TYPES, type CheckType } from './check-types.ts';
 
-const SPELLINGS = CHECK_TYPES.map((type) => [type.name, ...aliasesOf(type)]);
+const SPELLINGS = CHECK_TYPES.map((type) => [type.name, ...type.synonyms]);
 
 export const splitCheckSentence = (variants: readonly string[]): SplitSentence | undefined =>
   splitSentence(variants, SPELLINGS);

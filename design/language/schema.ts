@@ -5,7 +5,7 @@
 import { defaultText, fieldLimit, type Field } from '../core/field.ts';
 import { isNamedRecords, isRecordType } from '../core/record-types.ts';
 import { specialValues } from '../core/special-values.ts';
-import { aliasesOf, namesOf, type Term } from '../core/terms.ts';
+import { namesOf, type Term } from '../core/terms.ts';
 import { COUNT_RANGE } from '../core/uncertainty.ts';
 import { LARGE_COUNT, oneOf } from '../core/value-types.ts';
 import { ACTION_TYPES, fieldsOfAction } from '../framework/actions.ts';
@@ -96,7 +96,7 @@ function fieldProperty(one: Field): Property {
 /** `dashed`: also accepts the preferred name with dashes, which is how the engine spells fault types. */
 function objectOf(properties: readonly Property[], dashed?: Term): Schema {
   const others = (one: Term): readonly string[] => [
-    ...aliasesOf(one),
+    ...one.synonyms,
     ...(one.name === dashed?.name && one.name.includes(' ') ? [one.name.replaceAll(' ', '-')] : []),
   ];
   const required = properties
@@ -152,7 +152,7 @@ function sectionProperties(): readonly Property[] {
   });
   const faults = FAULT_TYPES.map((type) => objectOf(fieldsOfFault(type).map(fieldProperty), type));
   const actions = ACTION_TYPES.map((type) => objectOf(fieldsOfAction(type).map(fieldProperty), type));
-  const checks = CHECK_TYPES.flatMap((one) => [one.name, ...aliasesOf(one)]);
+  const checks = CHECK_TYPES.flatMap((one) => [one.name, ...one.synonyms]);
   const title = {
     anyOf: [{ enum: namesOf(CHECK_TYPES) }, { type: 'string', pattern: `^(?:${checks.join('|')})(?: \\(.+\\))?$` }],
   };

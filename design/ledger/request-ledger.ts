@@ -2,7 +2,6 @@
  * The ledger of a design. A request that a client saw succeed owes every write, message and effect on its route, and so does everything
  * that a component on that route has acknowledged. The ledger follows each of these to the end of the run.
  */
-import { warningFields } from '../../sim/base/warning.ts';
 import {
   ConfigError,
   checkOptions,
@@ -109,7 +108,7 @@ function findingsOf(
     ledger: balances
       .map(({ account, balance }) => rowOf(account, balance))
       .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),
-    ...warningFields([...ledgerWarnings(balances, covered, verdicts, view), ...runLedger.warningsAboutFailed()]),
+    warnings: [...ledgerWarnings(balances, covered, verdicts, view), ...runLedger.warningsAboutFailed()],
   };
 }
 

@@ -3,7 +3,7 @@ import { isMap, isScalar, isSeq, type Node, type Pair } from 'yaml';
 import type { CallDesign, ComponentDesign } from '../core/design.ts';
 import { isSet } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
-import { aliasesOf, findTerm, namesOf, nearestTerm, plainName, term, type Term } from '../core/terms.ts';
+import { findTerm, namesOf, nearestTerm, plainName, term, type Term } from '../core/terms.ts';
 import { keyOf, plainValue } from '../core/yaml-tree.ts';
 import { CALL_PARALLEL, TIMES } from '../framework/call-fields.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
@@ -112,7 +112,7 @@ function typeAdvice(written: string, types: readonly Term[]): string {
   const close = nearestTerm(types, written);
   const isTypo =
     close !== undefined &&
-    (!written.includes(' ') || [close.name, ...aliasesOf(close)].some((one) => one[0] === written[0]));
+    (!written.includes(' ') || [close.name, ...close.synonyms].some((one) => one[0] === written[0]));
   if (isTypo) return `; did you mean ${close.name}?`;
   return `; expected one of ${namesOf(types).join(', ')}. For other topics, see docs/reference/topics.md`;
 }

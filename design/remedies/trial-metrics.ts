@@ -75,7 +75,7 @@ function suspectsOf(result: RunResult): readonly string[] {
 }
 
 function metricsOf(result: RunResult): TrialMetrics {
-  const { digest, engine, ledger = [], staleness = [], diagnostics = [], metrics } = result;
+  const { digest, engine, ledger = [], staleness = [], diagnostics, metrics } = result;
   const requests = userRequests(result.operations);
   const firstFaultAt = result.faults.reduce((first, { at }) => Math.min(first, at), engine.reached);
   const classes = groupBy(requests.filter(isOk), (one) => [clientNodeOf(one), one.endpoint, one.f].join(' '));

@@ -113,16 +113,10 @@ function sourceOnLink(graph: CallGraph, { from, to, key }: NonNullable<CallRefer
   return { call, frames: ownFramesOf(graph, [call, begin]), error: undefined };
 }
 
-export function sourceOf(
-  graph: CallGraph,
-  { operations = [], call: name, link }: CallReference,
-  until = Infinity,
-): Source {
+export function sourceOf(graph: CallGraph, { operations = [], link }: CallReference, until = Infinity): Source {
   if (link !== undefined) return sourceOnLink(graph, link, until);
   const [own, model] = operations.map((id) => handlingOf(graph, id));
   const { request, calls = [] } = own ?? {};
-  const named = (some: readonly ProgramCall[] = []): ProgramCall[] =>
-    some.filter((call) => name !== undefined && call.name.split(/[,;] /).includes(name));
   const failed = decisiveFailure(calls, request);
   const writes = request !== undefined && !hasFailed(request) ? calls.filter(isWrite) : [];
   const alike = model?.calls.filter((call) => statementOf(call) === (failed && statementOf(failed))) ?? [];
@@ -135,8 +129,6 @@ export function sourceOf(
   const repeated =
     tries[0] === calls[0] ? tries.filter(({ text }, i) => text !== undefined && text === tries[i + 1]?.text) : [];
   const origins: readonly (Origin | undefined)[] = [
-    ...named(calls).filter(hasFailed),
-    ...named(model?.calls),
     failed,
     alike.every(({ userFrame }) => userFrame === alike[0]?.userFrame) ? alike[0] : undefined,
     request?.thrown,

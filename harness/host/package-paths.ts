@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { currentName } from '../../compat/scenario-names.ts';
 
 function rootAbove(file: string): string {
   let folder = dirname(file);
@@ -20,7 +19,7 @@ export const inPackage = (path: string): string => join(ROOT, path);
 
 /** Returns the candidate file names of a bundled scenario, longest first. The first one that exists defines it. */
 export function scenarioStems(name: string): readonly string[] {
-  const words = currentName(name).split('-');
+  const words = name.split('-');
   return words.map((_, i) => words.slice(0, words.length - i).join('-'));
 }
 

@@ -11,9 +11,10 @@ import {
   type KnownSummary,
   type KnownWarning,
 } from '../../sim/search/known/known-finding.ts';
+import { withBundledNames } from '../../sim/migration/index.ts';
 import { selectKnown } from '../../sim/search/known/select.ts';
 import { readText } from '../host/files.ts';
-import type { LoadedScenario } from './loaded-scenario.ts';
+import { isBundled, type LoadedScenario } from './loaded-scenario.ts';
 import { findKnownFile } from './known-path.ts';
 
 interface KnownFile {
@@ -23,6 +24,11 @@ interface KnownFile {
   /** Returns the path and the line of an entry. */
   readonly placeOf: (i: number) => string;
 }
+
+/** The scenario whose entries are wanted. */
+export type Owner = Pick<LoadedScenario, 'file' | 'folder'> & { readonly scenario: { readonly name: string } };
+
+const migrated = <T>(entries: T[], one: Owner): T[] => (isBundled(one) ? withBundledNames(entries) : entries);
 
 /** @throws ConfigError with the line of the entry if the file is invalid. */
 export function parseKnownFile(given: string, path: string): KnownFile {
@@ -50,12 +56,11 @@ export function parseKnownFile(given: string, path: string): KnownFile {
  * Returns the entries for a scenario from the nearest file at or above its folder, or else the working directory.
  * @throws ConfigError if the file is invalid.
  */
-export function readKnownFindings(
-  { file, scenario }: LoadedScenario,
-  nodes: readonly NemesisNode[],
-): KnownSummary | undefined {
-  const found = readKnownFile(file);
-  return found && { file: found.path, ...selectKnown(found.entries, scenario, nodes, found.placeOf) };
+export function readKnownFindings(one: LoadedScenario, nodes: readonly NemesisNode[]): KnownSummary | undefined {
+  const found = readKnownFile(one.file);
+  return (
+    found && { file: found.path, ...selectKnown(migrated(found.entries, one), one.scenario, nodes, found.placeOf) }
+  );
 }
 
 /** Reads the file that applies to a scenario's file, with the entries of all scenarios. */
@@ -65,10 +70,7 @@ export function readKnownFile(file: string | undefined): KnownFile | undefined {
   return parseKnownFile(readText(path, 'file of known findings'), path);
 }
 
-export const acceptedWarnings = (one: {
-  readonly file?: string | undefined;
-  readonly scenario: { readonly name: string };
-}): WarningPolicy['accepted'] =>
-  readKnownFile(one.file)?.warnings.flatMap(({ scenario, ...entry }) =>
+export const acceptedWarnings = (one: Owner): WarningPolicy['accepted'] =>
+  migrated(readKnownFile(one.file)?.warnings ?? [], one).flatMap(({ scenario, ...entry }) =>
     scenario === one.scenario.name ? entry : [],
-  ) ?? [];
+  );

@@ -29,6 +29,9 @@ export interface LoadedScenario {
   readonly compose?: ScenarioPlan;
 }
 
+export const isBundled = ({ file, folder }: Pick<LoadedScenario, 'file' | 'folder'>): boolean =>
+  file === undefined && folder === undefined;
+
 /** Returns whether a scenario is a YAML design. */
 export const isDesign = ({ file, compose }: LoadedScenario): boolean =>
   file !== undefined && compose === undefined && isYamlFile(file);

@@ -1,17 +1,19 @@
 /** Reads repros from files. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ConfigError, parseRepro, type Repro } from '../../sim/index.ts';
+import { ConfigError, type Repro } from '../../sim/index.ts';
+import { migrateRepro } from '../../sim/migration/index.ts';
+import { validateRepro } from '../../sim/run/replay.ts';
 import { parseJson, readText } from '../host/files.ts';
 
 /** An HTML report embeds its repro in a script element with this id. */
 const IN_PAGE = /<script[^>]*\bid="orrery-repro"[^>]*>([\s\S]*?)<\/script>/;
 
 /**
- * Reads a repro from a repro file or an HTML report.
+ * Reads a repro from a repro file or an HTML report. `isOwn` says that it is not for a bundled scenario.
  * @throws ConfigError if the file contains none.
  */
-export function readRepro(path: string): Repro {
+export function readRepro(path: string, isOwn = false): Repro {
   const text = readText(path, 'repro file');
   const page = IN_PAGE.exec(text);
   if (page === null && /^\s*</.test(text))
@@ -23,7 +25,7 @@ export function readRepro(path: string): Repro {
       path,
       'the repro of one finding, but this is a search file; use a .repro.json file from the same folder',
     );
-  return parseRepro(value, path);
+  return validateRepro(migrateRepro(value, isOwn), path);
 }
 
 /** Resolves `last` to the latest repro in the folder `out`. */

@@ -101,7 +101,7 @@ function writePage(
     replayCommand,
     steps: result.evidence === undefined ? stepRows(result) : [],
     evidence: [
-      ...(result.diagnostics?.some(({ code }) => code === 'varied-timing') ? [VARIED_TIMING_ROW] : []),
+      ...(result.diagnostics.some(({ code }) => code === 'varied-timing') ? [VARIED_TIMING_ROW] : []),
       ...evidenceLines(result, verdict),
     ],
     runsByPurpose: counter.counts,

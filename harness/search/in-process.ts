@@ -52,11 +52,12 @@ export interface InProcessPlan extends SearchPlan {
 
 /** @throws ConfigError if an argument is invalid, or the scenario needs the command. */
 export function planInProcess(given: Scenario, args: InProcessArguments): InProcessPlan {
-  const policy = { strict: false, accepted: acceptedWarnings({ scenario: given }) };
+  const folder = process.cwd();
+  const policy = { strict: false, accepted: acceptedWarnings({ scenario: given, folder }) };
   const callbacks = policy.accepted.filter(acceptsCallback).map(({ subject }) => subject);
   const scenario = acceptingCallbacks(given, callbacks);
   const loaded = {
-    one: { scenario, folder: process.cwd() },
+    one: { scenario, folder },
     params: readParams(scenario.params, args.params),
     limit: Infinity,
   };

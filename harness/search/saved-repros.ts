@@ -16,7 +16,7 @@ import {
 } from '../../sim/index.ts';
 import { readText } from '../host/files.ts';
 import { changedParams } from '../load/command-text.ts';
-import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import { isBundled, type LoadedScenario } from '../load/loaded-scenario.ts';
 import { hasSameScenario } from '../load/old-repros.ts';
 import { readRepro, reproPath } from '../load/read-repro.ts';
 import type { SavedRepro } from './search-plan.ts';
@@ -33,14 +33,16 @@ function looksLikeRepro(path: string): boolean {
 }
 
 /** A folder stands for its repros of the scenario's failures. */
-function reprosAt(path: string, scenario: string, args: Caller, note: Note): ReproFile[] {
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [{ path, repro: readRepro(path) }];
+function reprosAt(path: string, one: LoadedScenario, args: Caller, note: Note): ReproFile[] {
+  const scenario = one.scenario.name;
+  const read = (file: string): ReproFile => ({ path: file, repro: readRepro(file, !isBundled(one)) });
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [read(path)];
   const all = readdirSync(path)
     .filter((name) => !name.startsWith('.'))
     .sort()
     .map((name) => join(path, name))
     .filter(looksLikeRepro)
-    .map((file) => ({ path: file, repro: readRepro(file) }));
+    .map(read);
   const own = all.filter(({ repro }) => repro.scenario === scenario && repro.status === 'violated');
   const others = all.map(({ repro }) => repro.scenario).filter((name) => name !== scenario);
   if (others.length > 0)
@@ -110,7 +112,7 @@ export function readSavedRepros(
 ): readonly SavedRepro[] {
   const { scenario } = one;
   const note: Note = (line) => notify(printable(line));
-  const all = (args.from ?? []).flatMap((word) => reprosAt(reproPath(word, args.out), scenario.name, args, note));
+  const all = (args.from ?? []).flatMap((word) => reprosAt(reproPath(word, args.out), one, args, note));
   const saved = all.map((file) => adapted(file, one, given, args, note));
   for (const { path, repro } of saved) {
     const params = Object.entries(changedParams(scenario, repro.params)).map(([name, value]) => `${name}=${value}`);

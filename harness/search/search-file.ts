@@ -11,6 +11,7 @@ import {
   type Divergence,
 } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
+import { migrateRepro, migrateSearchFile } from '../../sim/migration/index.ts';
 import { SEARCH_STRATEGIES } from '../../sim/search/strategies/strategy.ts';
 import { safeFileName } from '../pages/file-names.ts';
 import { movedSource } from '../load/source-fields.ts';
@@ -140,11 +141,11 @@ const schema = v.looseObject({
 });
 
 /**
- * Validates a search file.
+ * Migrates and validates a search file.
  * @throws ConfigError naming the invalid field.
  */
 export function parseSearchFile(value: unknown, where: string): SearchFile {
-  const parsed = v.safeParse(schema, value);
+  const parsed = v.safeParse(schema, migrateSearchFile(value));
   if (!parsed.success) {
     const issue = parsed.issues[0];
     const path = v.getDotPath(issue);
@@ -161,7 +162,7 @@ export function parseSearchFile(value: unknown, where: string): SearchFile {
   for (const [i, one] of (record?.examined ?? []).entries()) check(one.finding?.repro, `record.examined.${i}.finding`);
   for (const [name, one] of Object.entries(record?.experiments?.runs ?? {}))
     check(one.finding?.repro, `record.experiments.runs.${name}.finding`);
-  return parsed.output as unknown as SearchFile;
+  return withRepros(parsed.output as unknown as SearchFile, (repro) => migrateRepro(repro, true) as Repro);
 }
 
 /** Describes the expected value, using the schema's custom message or else valibot's type name. */

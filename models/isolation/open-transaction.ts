@@ -143,6 +143,7 @@ export function* committed<T>(
   work: (transaction: OpenTransaction) => Flow<T>,
   options: CommittedOptions,
 ): Flow<T> {
+  checkOptions(options, COMMITTED_OPTIONS, 'committed');
   return yield* retryAborted(store.id, (attempt) => transact(ctx, store, work, attempt), options);
 }
 

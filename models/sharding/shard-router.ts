@@ -103,12 +103,12 @@ export function shardRouter<C>(options: ShardRouterOptions<C>): Actor<RouterStat
       read: ({ key }, ctx) =>
         routed(settings, ctx, () => {
           const [server, address] = placeOf(key, settings, ctx);
-          return ctx.call(server, 'read', { ...address, key }, settings);
+          return ctx.call(server, 'read', { ...address, key }, { timeout: settings.deadline });
         }),
       update: (command, ctx) =>
         routed(settings, ctx, () => {
           const [server, address] = placeOf(command.key, settings, ctx);
-          return ctx.call(server, 'update', { ...address, command }, settings);
+          return ctx.call(server, 'update', { ...address, command }, { timeout: settings.deadline });
         }),
       *scan(_request, ctx) {
         const parts = yield* routed(settings, ctx, () => scanAll(settings, ctx));

@@ -26,6 +26,7 @@ import { outcomeOf } from '../views/outcome.ts';
 import { type PageData, pageData, unmeasuredData } from './page-data.ts';
 import { renderSections, renderStaticSections } from './sections.ts';
 import { memoizeLast } from '../../explain/base/memoize.ts';
+import { checkOptions, type OptionFields } from '../../sim/base/options.ts';
 import { packStates } from '../packing/recorded-states.ts';
 import { packTrace } from '../packing/trace-columns.ts';
 
@@ -35,8 +36,6 @@ export interface PageAssets {
   readonly style: string;
   /** A script that decompresses `script`. Without it, `script` is embedded uncompressed. */
   readonly loader?: string;
-  /** @deprecated This is ignored. `seedReport` uses `loader`. */
-  readonly seedLoader?: string;
   /**
    * The script and style sheet that only the report of a run with programs or services embeds.
    * @defaultValue The table of requests is static and has no filters.
@@ -63,11 +62,6 @@ export interface HtmlOptions {
    * @defaultValue No compression.
    */
   readonly compress?: (bytes: Uint8Array) => Uint8Array;
-  /**
-   * A minifier that `seedReport` applies to the embedded scripts.
-   * @deprecated Minify `assets.script` and `engine` before passing them.
-   */
-  readonly tighten?: (script: string) => string;
   /**
    * The URL of the suite's index, relative to the report.
    * @defaultValue No link to an index.
@@ -105,12 +99,35 @@ export interface HtmlOptions {
   readonly regression?: RegressionText;
 }
 
+const PAGE_ASSETS: OptionFields<Partial<PageAssets>> = { script: true, style: true, loader: true, services: true };
+
+const HTML_OPTIONS: OptionFields<Partial<HtmlOptions>> = {
+  assets: true,
+  replayCommand: true,
+  compress: true,
+  index: true,
+  related: true,
+  contrast: true,
+  sources: true,
+  repro: true,
+  engine: true,
+  necessity: true,
+  docker: true,
+  inevitability: true,
+  regression: true,
+};
+
+function checkHtmlOptions(options: HtmlOptions): void {
+  checkOptions(checkOptions(options, HTML_OPTIONS, 'HTML report').assets, PAGE_ASSETS, 'HTML report.assets');
+}
+
 /**
  * Returns a self-contained HTML report of a run, including its trace if it was recorded.
  *
  * @throws RangeError if the script or style sheet contains text that would close its HTML element.
  */
 export function htmlReport(result: RunResult, options: HtmlOptions): string {
+  checkHtmlOptions(options);
   const parts = renderSections(result, options.necessity, options.docker);
   const worker = options.engine !== undefined && options.repro !== undefined;
   const body = html`${bodyOf(result, options, { worker, parts, trace: result.trace !== undefined })}
@@ -141,6 +158,7 @@ export const quickReport = (result: RunResult, options: HtmlOptions): string => 
 
 /** `small` also compresses the style sheet and the data. */
 function replayingReport(result: RunResult, options: HtmlOptions, small: boolean): string {
+  checkHtmlOptions(options);
   const { engine, repro, assets, compress } = options;
   if (engine === undefined || repro === undefined)
     throw new RangeError('a report without a trace replays its run, so it needs the options "engine" and "repro"');
@@ -164,16 +182,11 @@ function replayingReport(result: RunResult, options: HtmlOptions, small: boolean
  * @throws RangeError if `engine` or `repro` is missing.
  */
 export function seedReport(result: RunResult, options: HtmlOptions): string {
-  const { assets, engine, tighten = (script) => script } = options;
-  if (engine === undefined) return replayingReport(result, options, true);
+  const { engine } = options;
+  if (engine?.shared === undefined) return replayingReport(result, options, true);
   // One script compresses better than two.
-  const scripts = engine.shared === undefined ? [engine.script] : [engine.shared, engine.script];
-  const joined = { script: scripts.map((script) => tighten(script)).join('\n'), record: engine.record };
-  return replayingReport(
-    result,
-    { ...options, assets: { ...assets, script: tighten(assets.script) }, engine: joined },
-    true,
-  );
+  const joined = { script: `${engine.shared}\n${engine.script}`, record: engine.record };
+  return replayingReport(result, { ...options, engine: joined }, true);
 }
 
 function titleOf(result: RunResult): string {

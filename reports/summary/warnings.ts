@@ -2,7 +2,7 @@
 import { memoize } from '../../explain/base/memoize.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { isRecord } from '../../sim/base/objects.ts';
-import { diagnosticsOf } from '../../sim/base/warning.ts';
+import { diagnosticsOf } from '../../sim/migration/index.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { Traffic } from '../../sim/world/traffic.ts';
@@ -14,7 +14,7 @@ import type { RouteWarning } from '../../sim/check/core/default-checks.ts';
 import type { ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 
 export interface RunWarning {
-  /** `run` marks an entry of `RunResult.warnings`. */
+  /** `run` marks an entry of `RunResult.diagnostics`. */
   readonly code:
     | 'run'
     | 'fault-without-effect'
@@ -34,7 +34,7 @@ export interface RunWarning {
 /** Nodes with such a name or role are meant to be idle until another node fails. */
 const STANDBY = /standby|spare|backup|secondary|fallback|passive/i;
 
-/** Returns the warnings of a run, including `result.warnings`. Idle components are found only in a run with `traffic: true`. */
+/** Returns the warnings of a run, including `result.diagnostics`. Idle components are found only in a run with `traffic: true`. */
 export const runWarnings = (result: RunResult): readonly RunWarning[] => [
   // An experiment sends only a few requests, so most of the system is idle by design.
   ...(result.experiment === undefined ? [...loadWarnings(result), ...unusedServices(result)] : []),
@@ -124,7 +124,7 @@ function faultWarning(
   components: readonly RunComponent[],
 ): readonly RunWarning[] {
   const { id, text, at, nodes, effects } = fault;
-  // `result.warnings` already has the faults that start after the end.
+  // `result.diagnostics` already has the faults that start after the end.
   if (at >= result.engine.reached) return [];
   const warn = (reason: string): readonly RunWarning[] => [
     { code: 'fault-without-effect', subject: id, message: `fault ${id} (${text}) had no effect${reason}` },

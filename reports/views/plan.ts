@@ -3,27 +3,16 @@ import type { Repro } from '../../sim/run/repro.ts';
 
 export type Plan = Pick<
   Repro,
-  'scenario' | 'params' | 'seed' | 'schedule' | 'noise' | 'streams' | 'limited' | 'owedFrom' | 'order'
+  'scenario' | 'params' | 'seed' | 'schedule' | 'noise' | 'limited' | 'owedFrom' | 'order'
 >;
 
 /** Returns the plan of a recorded run. */
-export const planOf = ({
-  scenario,
-  params,
-  seed,
-  schedule,
-  noise,
-  streams,
-  limited,
-  owedFrom,
-  order,
-}: Repro): Plan => ({
+export const planOf = ({ scenario, params, seed, schedule, noise, limited, owedFrom, order }: Repro): Plan => ({
   scenario,
   params,
   seed,
   schedule,
   ...(noise === undefined ? {} : { noise }),
-  ...(streams === undefined ? {} : { streams }),
   ...(limited === undefined ? {} : { limited }),
   ...(owedFrom === undefined ? {} : { owedFrom }),
   ...(order === undefined ? {} : { order }),

@@ -4,7 +4,6 @@
  */
 import { cacheInvariants, type CacheView, type Check } from '../../sim/index.ts';
 import type { CacheTable } from '../../models/index.ts';
-import { isNamed } from './check-ids.ts';
 
 interface Caching {
   readonly table: CacheTable<unknown, unknown>;
@@ -33,7 +32,7 @@ export function cacheChecks(
       const loading = oneLoader ? [...(fills ?? [])].map(([key, { loads = 1 }]) => [key, loads] as const) : [];
       return { entries: [], size: table.entries.size, capacity, loading };
     },
-  }).filter((check) => evaluated.some((name) => isNamed(check, name)));
+  }).filter((check) => evaluated.includes(check.name));
 }
 
 const KEEPS_CAPACITY = 'the cache stays within its capacity';

@@ -18,7 +18,6 @@ import {
 import { mergeCarts, dynamoEntries, type DynamoState, type ShopperState } from '../../models/index.ts';
 import { ownersOf, type DynamoGroup } from './dynamo-group.ts';
 import { durableCells, restartRecoversData } from './durable-cells.ts';
-import { isNamed } from './check-ids.ts';
 import { someOperation } from './stateful-checks.ts';
 
 /** The time in which all updates reach all replicas when there are no faults and no new adds. */
@@ -50,7 +49,7 @@ function onEnoughDisks(group: DynamoGroup): readonly Check[] {
     written,
   });
   // The other invariants do not apply, because a node discards hinted data after it has handed it off.
-  return all.filter((check) => isNamed(check, 'acknowledged writes are on W replicas'));
+  return all.filter((check) => check.name === 'acknowledged writes are on W replicas');
 }
 
 type Running = ReadonlyMap<string, DynamoState>;

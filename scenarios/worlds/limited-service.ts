@@ -22,7 +22,6 @@ import {
   type SlidingWindowLogState,
 } from '../../models/index.ts';
 import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
-import { isNamed } from './check-ids.ts';
 import type { BuildContext } from './variants.ts';
 
 export interface LimitedService {
@@ -130,7 +129,7 @@ export const gateKeeps = (bound: RateLimitOptions<LimiterState<unknown>>['bound'
     counts: ({ admitted }) => ({ admitted }),
     bound,
     roles: ['limiter'],
-  }).filter((check) => isNamed(check, GATE_KEEPS));
+  }).filter((check) => check.name === GATE_KEEPS);
 
 export const GATE_KEEPS = 'no more than the limit is admitted';
 

@@ -15,7 +15,6 @@ import {
   type ScenarioSpec,
   type WorldBuilder,
 } from '../../sim/index.ts';
-import { withStableIds } from './check-ids.ts';
 import type { Tags } from './topics.ts';
 
 /** A bundled scenario always has a title and an explanation, and its first tag is one of the topics. */
@@ -25,11 +24,7 @@ interface BundledSpec<D extends ParamSpecs, T> extends ScenarioSpec<D, T> {
   readonly tags: Tags;
 }
 
-/** Defines a bundled scenario, and gives its checks their stable IDs. */
-export function bundledScenario<D extends ParamSpecs, T>(spec: BundledSpec<D, T>): Scenario {
-  const scenario = defineScenario(spec);
-  return { ...scenario, checks: (built) => withStableIds(scenario.checks(built)) };
-}
+export const bundledScenario = <D extends ParamSpecs, T>(spec: BundledSpec<D, T>): Scenario => defineScenario(spec);
 
 /** The world to add nodes to, and the duration of the run. */
 export interface BuildContext {

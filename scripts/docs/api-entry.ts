@@ -5,7 +5,6 @@ import { optionsOf, typePartsOf, type Option } from './options.ts';
 
 export const oneLine = (text: string): string =>
   text
-    .replace(/\/\*\* @deprecated.*\*\/[^;]*;/g, '')
     .replace(/\/\*\*[\s\S]*?\*\//g, '')
     .replace(/\breadonly /g, '')
     .replace(/\s+/g, ' ')
@@ -32,12 +31,10 @@ export const tableRow = (cells: readonly string[]): string =>
 export const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
   [tableRow(header), `|${header.map(() => '---').join('|')}|`, ...rows.map(tableRow)].join('\n');
 
-export const isDeprecated = ({ doc }: { readonly doc: string }): boolean => doc.includes('@deprecated');
-
 /** Returns the current options. Each is followed by the documented properties of an object type written inline. */
 function withInlineOptions(options: readonly Option[]): Option[] {
   return options
-    .filter((option) => !isDeprecated(option) && !option.doc.includes('@internal'))
+    .filter((option) => !option.doc.includes('@internal'))
     .flatMap((option) => {
       const { name, annotation } = option;
       const inner = typePartsOf(annotation?.node)
@@ -115,13 +112,7 @@ function memberTable({ file, node }: Declaration, picked?: string): string {
   const rows = node.body.body.flatMap((member) => {
     if (member.type !== 'ClassMethod' && member.type !== 'ClassProperty') return [];
     const doc = docOf(file, member);
-    if (
-      doc === '' ||
-      isDeprecated({ doc }) ||
-      doc.includes('@internal') ||
-      (member.accessibility ?? 'public') !== 'public'
-    )
-      return [];
+    if (doc === '' || doc.includes('@internal') || (member.accessibility ?? 'public') !== 'public') return [];
     const name = nameOf(member.key);
     if (picked?.includes(`'${name}'`) === false) return [];
     const isCalled = member.type === 'ClassMethod' && member.kind !== 'get';

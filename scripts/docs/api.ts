@@ -1,6 +1,5 @@
 /** Generates the reference pages for faults, checks, models and the other entry points from the doc comments of their exports. */
 import { readdirSync } from 'node:fs';
-import { SCENARIO_NAMES } from '../../compat/scenario-names.ts';
 import { apiEntry, functionOf, markdownOf, paragraphs, returnTypeOf, table } from './api-entry.ts';
 import { commonNames } from './common-names.ts';
 import { exportedNames, findDeclaration, headerOf, sourceFile } from './declarations.ts';
@@ -33,7 +32,7 @@ function exportsOf(index: string): Export[] {
     .sort((a, b) => (a.toLowerCase() < b.toLowerCase() ? -1 : 1))
     .flatMap((name): Export[] => {
       const declaration = findDeclaration(file, name);
-      if (declaration === undefined || declaration.doc.includes('@deprecated')) return [];
+      if (declaration === undefined) return [];
       const isType = /^TS(Interface|TypeAlias)/.test(declaration.node.type);
       // The replication model has an internal state of the same name.
       const isListed = TYPES.includes(name) || (name === 'ReplicaState' && index.startsWith('sim/'));
@@ -129,32 +128,6 @@ const OTHER_ENTRY_POINTS = [
   ['reports', 'Reports API', 'reports/index.ts'],
 ] as const;
 
-function deprecatedPage(): string {
-  const files = ['sim', 'models', 'project', 'design', 'explain', 'reports', 'testing', 'programs', 'services'].flatMap(
-    (folder) =>
-      readdirSync(folder, { recursive: true, encoding: 'utf8' })
-        .filter((path) => path.endsWith('deprecated.ts'))
-        .map((path) => `${folder}/${path}`),
-  );
-  const aliases = files.flatMap((path) => [...sourceFile(path).text.matchAll(/^ *(?:type )?(\w+) as (\w+),$/gm)]);
-  const rows = [...new Set(aliases.map(([, current, old]) => `\`${old}\` \`${current}\``))]
-    .sort()
-    .map((row) => row.split(' '));
-  return paragraphs(
-    '# Deprecated names',
-    'These names keep working. Your editor shows the replacement of a deprecated option. See also the deprecated [flags](commands.md) and [YAML keys](yaml.md).',
-    'The import path `orrery/models/documents` is replaced by `orrery/design`, and `orrery/models/parts` by `orrery/models/base`.',
-    table(['Deprecated export', 'Use'], rows),
-    '## Scenario names',
-    'Commands, `*` patterns, repros and search files accept the old name of a bundled scenario. A run that is started under that name reports it, and names its files after it. `orrery list` and `orrery run --bundled` use the current names, and so does a pattern that matches both.',
-    'In `orrery/scenarios`, the exports `scenarios` and `questions` have the old names. They are replaced by `bundledScenarios` and `scenarioGroups`.',
-    table(
-      ['Old name', 'Use'],
-      [...SCENARIO_NAMES].map((names) => names.map((name) => `\`${name}\``)),
-    ),
-  );
-}
-
 const CORE_PAGE = 'docs/reference/api/core.md';
 
 export function apiPages(): Record<string, string> {
@@ -164,7 +137,6 @@ export function apiPages(): Record<string, string> {
   const core = exportsOf('sim/index.ts').filter(([name]) => !elsewhere.has(name));
   const checks = sections('Checks', exportsOf('sim/check/index.ts'), returns(/\bCheck\b/));
   const pages: Record<string, string> = {
-    'docs/reference/deprecated.md': deprecatedPage(),
     'docs/reference/faults.md': faultsPage(),
     'docs/reference/checks.md': page('Checks', 'sim/check/index.ts', 'orrery/check', checks),
     ...Object.fromEntries(

@@ -1,7 +1,6 @@
 /** Generates the reference of the bundled scenarios from their registry. */
 import { groupByTopic } from '../../reports/base/scenario-topics.ts';
 import { allGroups } from '../../cli/load/bundled-scenarios.ts';
-import { isNamed } from '../../scenarios/worlds/check-ids.ts';
 import { readParams, type Check, type Scenario } from '../../sim/index.ts';
 import { World } from '../../sim/world/world.ts';
 
@@ -38,7 +37,7 @@ function formatExpectation(scenario: Scenario): string {
   const expected = scenario.expect(readParams(scenario.params));
   if (expected.kind === 'holds') return '**Correct**';
   const checks = checksOf(scenario);
-  const titles = expected.checks.map((name) => checks.find((check) => isNamed(check, name))?.name ?? name);
+  const titles = expected.checks.map((name) => checks.find((check) => check.id === name)?.name ?? name);
   return `**Broken**: violates ${titles.map((title) => `*${escapeCell(title)}*`).join(' and ')}`;
 }
 

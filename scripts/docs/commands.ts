@@ -1,5 +1,4 @@
 /** Generates the command-line reference from the command definitions. */
-import { DEPRECATED_FLAGS } from '../../cli/args/deprecated-flags.ts';
 import { optionGroupsOf, optionsOf, positionalsOf, type KnownOption } from '../../cli/args/known-options.ts';
 import { EXAMPLES } from '../../cli/commands/examples.ts';
 import { COMMAND_GROUPS, COMMANDS, type Command } from '../../cli/commands/registry.ts';
@@ -37,9 +36,6 @@ export function commandPages(): Record<string, string> {
       ['Code', 'Meaning'],
       Object.entries(EXIT_CODES).map(([name, meaning]) => [String(ExitCode[name as keyof typeof ExitCode]), meaning]),
     ),
-    '## Deprecated flags',
-    'These names still work.',
-    table(['Deprecated', 'Use instead', 'Commands'], [...DEPRECATED_FLAGS].map(deprecatedRow)),
   ];
   return { 'docs/reference/commands.md': `${sections.join('\n\n')}\n` };
 }
@@ -98,11 +94,6 @@ function defaultText({ isRequired, isFlag, isOn, defaultValue, defaultDescriptio
   if (defaultValue === undefined) return '';
   if (isFlag) return isOn ? 'on' : 'off';
   return code(String(defaultValue));
-}
-
-function deprecatedRow([old, current]: readonly [string, string]): readonly string[] {
-  const commands = COMMANDS.filter((command) => optionsOf(command).some(({ name }) => name === current));
-  return [code(`--${old}`), code(`--${current}`), commands.map(({ name }) => code(name)).join(', ')];
 }
 
 const code = (text: string): string => `\`${text}\``;

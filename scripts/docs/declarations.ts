@@ -49,13 +49,10 @@ export const nameOf = (node: Node | null | undefined): string =>
 
 const imported = (file: SourceFile, specifier: string): SourceFile => sourceFile(join(dirname(file.path), specifier));
 
-/** Returns the names that a file exports, except deprecated aliases. */
+/** Returns the names that a file exports. */
 export function exportedNames(file: SourceFile): string[] {
   return file.body.flatMap((statement) => {
-    if (statement.type === 'ExportAllDeclaration')
-      return statement.source.value.endsWith('/deprecated.ts')
-        ? []
-        : exportedNames(imported(file, statement.source.value));
+    if (statement.type === 'ExportAllDeclaration') return exportedNames(imported(file, statement.source.value));
     if (statement.type !== 'ExportNamedDeclaration') return [];
     return [...declaredIn(statement).keys(), ...statement.specifiers.map(({ exported }) => nameOf(exported))];
   });

@@ -1,7 +1,7 @@
 /** Finds the named types that options refer to, and formats their reference entries. */
 import { dirname, relative } from 'node:path/posix';
 import type { Node } from '@babel/types';
-import { functionOf, isDeprecated, markdownOf, oneLine, optionListsOf, optionTable, paragraphs } from './api-entry.ts';
+import { functionOf, markdownOf, oneLine, optionListsOf, optionTable, paragraphs } from './api-entry.ts';
 import {
   exportedNames,
   findDeclaration,
@@ -32,7 +32,7 @@ function typesIn(file: SourceFile, type: Node | undefined): Named[] {
 
 const typesOfOptions = (options: readonly Option[]): Named[] =>
   options.flatMap((one) =>
-    one.annotation === undefined || isDeprecated(one) || one.doc.includes('@internal')
+    one.annotation === undefined || one.doc.includes('@internal')
       ? []
       : typesIn(one.annotation.file, one.annotation.node),
   );

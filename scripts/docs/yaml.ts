@@ -4,7 +4,7 @@ import { laterLimit, steppedLimit } from '../../design/core/rate-limits.ts';
 import { rateSchedule } from '../../design/core/rate-schedule.ts';
 import { isNamedRecords, isRecordType } from '../../design/core/record-types.ts';
 import { specialValues } from '../../design/core/special-values.ts';
-import { aliasesOf, namesOf, type Term } from '../../design/core/terms.ts';
+import { namesOf, type Term } from '../../design/core/terms.ts';
 import {
   after,
   anyText,
@@ -260,8 +260,8 @@ function checkSections(): readonly string[] {
 function aliasRows(): readonly Row[] {
   const places = new Map<string, { readonly term: Term; readonly where: string[] }>();
   const add = (where: string, terms: readonly Term[]): void => {
-    for (const one of terms.filter((candidate) => aliasesOf(candidate).length > 0)) {
-      const id = JSON.stringify([one.name, one.key, one.synonyms]);
+    for (const one of terms.filter((candidate) => candidate.synonyms.length > 0)) {
+      const id = JSON.stringify([one.name, one.synonyms]);
       places.set(id, { term: one, where: [...new Set([...(places.get(id)?.where ?? []), where])] });
     }
   };
@@ -283,11 +283,10 @@ function aliasRows(): readonly Row[] {
     ACTION_TYPES.flatMap(({ fields }) => fields),
   );
   addFields('check', CHECK_TYPES);
-  return [...places.values()].map(({ term: { name, key, synonyms }, where }) => [
+  return [...places.values()].map(({ term: { name, synonyms }, where }) => [
     code(name),
     where.length > 4 ? 'several component types' : where.join(', '),
     codeList(synonyms),
-    key === name ? '' : code(key),
   ]);
 }
 
@@ -328,9 +327,9 @@ export function yamlPages(): Record<string, string> {
     '## Recorded values',
     'These fields go under a name in `recorded`, as in `recorded: { users: { rate: 47/s, p99: 127ms } }`.',
     fieldTable(RECORDED_FIELDS),
-    '## Synonyms and deprecated spellings',
+    '## Synonyms',
     'All these spellings are accepted in files and in parameters. Giving two spellings of one key is an error. With the keys `rps` and `qps`, a bare number is a rate per second.',
-    table(['Preferred', 'Where', 'Synonyms', 'Deprecated'], aliasRows()),
+    table(['Preferred', 'Where', 'Synonyms'], aliasRows()),
   ];
   return { 'docs/reference/yaml.md': `${blocks.join('\n\n')}\n` };
 }

@@ -131,11 +131,11 @@ export class Hangs implements DefaultChecks {
     this.pending.delete(id);
   }
 
-  finish(view: RunView, hasOwnChecks: boolean, _faultless: unknown, extend: Extend | undefined): readonly Verdict[] {
+  finish(view: RunView, hasOwnChecks: boolean, _faultless: unknown, extend: Extend): readonly Verdict[] {
     if (this.used.size === 0 || !this.isDecidable(view)) return [];
     const isCheck = ({ hangs }: Settings): boolean => hangs ?? !hasOwnChecks;
     const overdue = this.overdue(view, isCheck);
-    const hangs = overdue.length === 0 ? [] : extend && this.confirmed(overdue, extend, view, isCheck);
+    const hangs = overdue.length === 0 ? [] : this.confirmed(overdue, extend, view, isCheck);
     if (hangs === undefined) return [];
     const failure = hangs.find(({ isFailure }) => isFailure);
     // A verdict has one witness, so the other operations are warnings until that one is fixed.
@@ -210,7 +210,9 @@ export class Hangs implements DefaultChecks {
     // A keep-alive probe may end the operation.
     const from = Math.max(view.now, connectionsDueAt(this.world));
     const until = from + overdue.reduce((most, { settings }) => Math.max(most, settings.within), 0);
-    const later = hangsOf(extend((world) => hangsOf(world).follow(overdue, until)));
+    const extended = extend((world) => hangsOf(world).follow(overdue, until));
+    if (extended === undefined) return undefined;
+    const later = hangsOf(extended);
     const { now } = later.world;
     const waiting = later.waitingAmong(overdue);
     if (now < until && (waiting.length > 0 || now <= view.now)) return undefined;

@@ -5,7 +5,6 @@
  */
 import { callerPackage } from '../base/source-line.ts';
 import type { Owner, Replacement } from '../world/host/functions.ts';
-import { DISPOSE } from '../world/host/timer.ts';
 import { startTimer } from '../world/host/timers.ts';
 import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { stackOf } from './errors.ts';
@@ -84,7 +83,7 @@ export class RealWork {
 
   constructor(host: SimulatedHost) {
     this.host = host;
-    host.world.cleanUps.push(() => this.adopted.forEach((timer) => Reflect.get(timer, DISPOSE).call(timer)));
+    host.world.cleanUps.push(() => this.adopted.forEach((timer) => (timer as Disposable)[Symbol.dispose]()));
   }
 
   created(loop: NodeLoop, type: string, resource: Resource): void {

@@ -1,21 +1,20 @@
 /** Range checks for numeric options. */
 import { ConfigError } from './errors.ts';
+import { checkOptions, type OptionFields } from './options.ts';
 
 /** The allowed range of a number. */
 export interface NumberRange {
   /** The smallest allowed value. */
   readonly min?: number;
-  /** @deprecated Use `min`. */
-  readonly least?: number;
   /** The largest allowed value. The value Infinity, which means "no limit", is allowed only if `max` is Infinity. */
   readonly max?: number;
-  /** @deprecated Use `max`. */
-  readonly most?: number;
   /** An exclusive lower bound. */
   readonly above?: number;
   /** An exclusive upper bound. */
   readonly below?: number;
 }
+
+const RANGE: OptionFields<NumberRange> = { min: true, max: true, above: true, below: true };
 
 /**
  * Returns `value` after checking that it is an integer in the range. The default minimum is 1. `what` describes the
@@ -23,7 +22,7 @@ export interface NumberRange {
  * @throws ConfigError for `field` if the check fails.
  */
 export function wholeNumber(value: number, field: string, range: NumberRange = {}, what = 'an integer'): number {
-  const { min = range.least ?? 1, max = range.most ?? Number.MAX_VALUE } = range;
+  const { min = 1, max = Number.MAX_VALUE } = checkOptions(range, RANGE, field);
   if ((Number.isInteger(value) || value === Infinity) && value >= min && value <= max) return value;
   throw new ConfigError(field, value, `${what}${rangeText({ ...range, min, max })}`);
 }
@@ -33,7 +32,7 @@ export function wholeNumber(value: number, field: string, range: NumberRange = {
  * @throws ConfigError for `field` if the check fails.
  */
 export function numberWithin(value: number, field: string, range: NumberRange, what = 'a number'): number {
-  const { min = range.least ?? -Number.MAX_VALUE, max = range.most ?? Number.MAX_VALUE } = range;
+  const { min = -Number.MAX_VALUE, max = Number.MAX_VALUE } = checkOptions(range, RANGE, field);
   const { above = -Infinity, below = Infinity } = range;
   const isNumber = typeof value === 'number';
   if (isNumber && value >= min && value <= max && value > above && (value < below || below === Infinity)) return value;
@@ -49,7 +48,7 @@ export const checkFraction = (value: number, field: string): number =>
 
 /** Describes a range for an error message: ` from 1 to 5`, ` above 0, at most 1`, ` of at least 1, or Infinity`. */
 function rangeText(range: NumberRange): string {
-  const { min = range.least ?? -Infinity, max = range.most ?? Number.MAX_VALUE, above, below } = range;
+  const { min = -Infinity, max = Number.MAX_VALUE, above, below } = range;
   // A maximum at or above the largest safe integer is a machine limit, which is not worth showing.
   const ends = max <= Number.MAX_SAFE_INTEGER - 1;
   const endless = max === Infinity ? ', or Infinity' : '';

@@ -19,46 +19,28 @@ type Expected<V> = [V] extends [(...args: never[]) => unknown]
     ? `a list ${string}`
     : `${string} ${string}`;
 
-/** Marks a deprecated option name in a table of options. */
-export interface RenamedOption {
-  readonly renamedTo: string;
-}
-
-/** Declares a deprecated option name: `checkOptions` moves its value to the option `name`. */
-export const renamedTo = (name: string): RenamedOption => ({ renamedTo: name });
-
-/**
- * Lists all options of a type: `true` for an optional one, a description of the expected value for a required one, and
- * `renamedTo(…)` for a deprecated name. A required option with a deprecated name is optional in its type, so that either name compiles.
- */
+/** Lists all options of a type: `true` for an optional one, and a description of the expected value for a required one. */
 export type OptionFields<T> = {
   readonly [K in KeyOf<T>]: K extends keyof T
     ? {} extends Pick<T, K>
-      ? true | RenamedOption | Expected<NonNullable<T[K]>>
+      ? true | Expected<NonNullable<T[K]>>
       : Expected<T[K]>
     : true;
 };
 
 /**
- * Validates an options object and returns it with deprecated names replaced by the current ones.
- * @throws ConfigError if a field is unknown, a required field is missing, or an option is given under both of its names.
+ * Validates an options object, and returns it.
+ * @throws ConfigError if a field is unknown, or a required field is missing.
  */
-export function checkOptions<T>(
-  given: T,
-  known: Readonly<Record<string, string | true | RenamedOption>>,
-  where: string,
-): T {
-  const current = (): string[] => Object.keys(known).filter((field) => typeof known[field] !== 'object');
+export function checkOptions<T>(given: T, known: Readonly<Record<string, string | true>>, where: string): T {
   if (given !== undefined && (typeof given !== 'object' || given === null)) {
-    throw new ConfigError(where, given, `an object with the fields ${current().join(', ')}`);
+    throw new ConfigError(where, given, `an object with the fields ${Object.keys(known).join(', ')}`);
   }
-  let options = (given ?? {}) as Readonly<Record<string, unknown>>;
+  const options = (given ?? {}) as Readonly<Record<string, unknown>>;
   // This runs for each of up to 100,000 nodes, so it allocates no list unless there is an error.
   for (const field in options) {
-    if (!Object.hasOwn(options, field)) continue;
-    if (!Object.hasOwn(known, field)) rejectUnknownFields({ [field]: options[field] }, current(), where);
-    const entry = known[field];
-    if (typeof entry === 'object') options = withCurrentName(options, field, entry.renamedTo, where);
+    if (Object.hasOwn(options, field) && !Object.hasOwn(known, field))
+      rejectUnknownFields({ [field]: options[field] }, Object.keys(known), where);
   }
   for (const field in known) {
     const expected = known[field];
@@ -67,22 +49,9 @@ export function checkOptions<T>(
     }
   }
   if (given === undefined) {
-    throw new ConfigError(where, given, `an object with some of the fields ${current().join(', ')}`);
+    throw new ConfigError(where, given, `an object with some of the fields ${Object.keys(known).join(', ')}`);
   }
-  return options as T;
-}
-
-function withCurrentName(
-  options: Readonly<Record<string, unknown>>,
-  old: string,
-  name: string,
-  where: string,
-): Readonly<Record<string, unknown>> {
-  const { [old]: value, ...others } = options;
-  if (value === undefined) return others;
-  if (others[name] !== undefined)
-    throw new ConfigError(`${where}.${old}`, value, `only \`${name}\`, which replaces \`${old}\``);
-  return { ...others, [name]: value };
+  return given;
 }
 
 function fits(value: unknown, expected: string): boolean {

@@ -30,25 +30,6 @@ export const distinctWarnings = <W extends Warning>(all: readonly W[]): readonly
   ...new Map(all.map((one) => [JSON.stringify([one.code, one.subject, one.message]), one])).values(),
 ];
 
-/** Released interfaces list warnings as strings. Their codes and subjects are beside them. */
-interface Warned {
-  readonly warnings?: readonly string[] | undefined;
-  readonly diagnostics?: readonly Warning[] | undefined;
-}
-
-export const warningFields = (
-  diagnostics: readonly Warning[],
-): { warnings: string[]; diagnostics: typeof diagnostics } => ({
-  warnings: diagnostics.map(({ message }) => message),
-  diagnostics,
-});
-
-/** The strings decide, because older results have nothing else, and a program may have changed only them. */
-export function diagnosticsOf({ warnings, diagnostics = [] }: Warned): readonly Warning[] {
-  const byMessage = groupBy(diagnostics, ({ message }) => message);
-  return warnings?.map((message) => byMessage.get(message)?.shift() ?? asWarning(message)) ?? diagnostics;
-}
-
 type Identity = Pick<Warning, 'code' | 'subject' | 'cause'>;
 
 export const warningKey = ({ code, subject, cause }: Identity): string =>

@@ -102,20 +102,17 @@ class ExerciseChecks implements DefaultChecks {
     return sessions.get(this.world)?.record;
   }
 
-  finish(
-    { faults }: RunView,
-    _hasOwnChecks: boolean,
-    _faultless: unknown,
-    extend: Extend | undefined,
-  ): readonly Verdict[] {
+  finish({ faults }: RunView, _hasOwnChecks: boolean, _faultless: unknown, extend: Extend): readonly Verdict[] {
     if (faults.length > 0)
       throw new ConfigError(
         'faults',
         faults[0]?.fault?.kind,
         'none, because an exercise generates its own calls and failures',
       );
-    const compare = (comparison: Comparison): Session['recovery'] =>
-      extend && sessions.get(extend((world) => comparisons.set(world, comparison)))?.recovery;
+    const compare = (comparison: Comparison): Session['recovery'] => {
+      const extended = extend((world) => comparisons.set(world, comparison));
+      return extended && sessions.get(extended)?.recovery;
+    };
     return sessions.get(this.world)?.verdicts(compare) ?? [];
   }
 }

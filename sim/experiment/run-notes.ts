@@ -10,7 +10,7 @@ export interface RunNotes {
   readonly unmet?: readonly Pick<Verdict, 'check' | 'status' | 'message' | 'reason'>[];
 }
 
-export function warningsIn({ diagnostics = [], actorWarnings = [] }: RunResult): Pick<RunNotes, 'warnings'> {
+export function warningsIn({ diagnostics, actorWarnings = [] }: RunResult): Pick<RunNotes, 'warnings'> {
   const mistakes = actorWarnings.map(({ code, subject, message }) => warning(code, subject, message));
   const warnings = [...mistakes, ...diagnostics.filter(isAboutWork)];
   return warnings.length === 0 ? {} : { warnings };

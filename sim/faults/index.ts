@@ -33,4 +33,3 @@ export type { NemesisLimits } from './nemesis/limits.ts';
 export type { NemesisProfile } from './nemesis/profile.ts';
 export { PROFILES, profileNamed } from './nemesis/profiles.ts';
 export type { NemesisNode, NemesisTopology } from './nemesis/topology.ts';
-export * from './deprecated.ts';

@@ -19,8 +19,6 @@ export interface BucketOptions {
    * @defaultValue `512`
    */
   readonly max?: number;
-  /** @deprecated Use `max`. */
-  readonly most?: number;
 }
 
 export class Buckets {
@@ -29,7 +27,7 @@ export class Buckets {
   width: Micros;
 
   constructor(options: BucketOptions = {}) {
-    const { bucket = ms(10), max = options.most ?? 512 } = options;
+    const { bucket = ms(10), max = 512 } = options;
     wholeNumber(bucket, 'bucket', {}, 'an integer number of µs');
     if (!(Number.isInteger(max) && max >= 2 && max % 2 === 0))
       throw new ConfigError('max', max, 'an even number of at least 2');

@@ -7,24 +7,14 @@ export interface Generator {
   int32(): number;
 }
 
-/** The versions of the algorithm that derives a random stream from a seed and a name. */
-export type Streams = 1 | 2;
-
-/** A seed with this prefix uses version 1 of the streams. */
-const OF_FIRST = '\u0001';
-
-/** Encodes the streams version in the seed that a run passes to all its generators. */
-export const seedFor = (seed: string, streams: Streams): string => (streams === 1 ? OF_FIRST + seed : seed);
-
 /**
  * Returns the string that seeds a generator. It starts with the seed's length, so that ('ab', 'c') and ('a', 'bc')
  * differ.
  *
  * Alea's hash barely mixes the last character. For names that differ only there (n1, n2, n3), the first values form an
- * arithmetic progression for half of all seeds. Version 2 therefore appends two characters, and version 1 does not.
+ * arithmetic progression for half of all seeds. Two characters are therefore appended.
  */
-const seedOf = (seed: string, name: string): string =>
-  seed.startsWith(OF_FIRST) ? `${seed.length - 1}:${seed.slice(1)}/${name}` : `${seed.length}:${seed}/${name}//`;
+const seedOf = (seed: string, name: string): string => `${seed.length}:${seed}/${name}//`;
 
 /** Creates the generator for a seed and a name. */
 export const generatorFor = (seed: string, name: string): Generator => alea(seedOf(seed, name));

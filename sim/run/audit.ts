@@ -63,9 +63,8 @@ export interface AuditFindings {
   readonly staleness?: readonly Staleness[];
   /** A weak-point scan reads it. It is not part of the result. */
   readonly progress?: () => readonly WorkProgress[];
-  readonly warnings?: readonly string[];
-  /** @internal */
-  readonly diagnostics?: readonly Warning[];
+  /** A string is a warning with the code `custom`. */
+  readonly warnings?: readonly (Warning | string)[];
   readonly ledger?: readonly LedgerRow[];
 }
 

@@ -1,9 +1,8 @@
 /** Builds the result of a run whose checks have their verdicts. */
 import { keepCost } from '../base/run-cost.ts';
-import { legacyFlagsOf } from '../base/behaviour.ts';
 import { guarded } from '../base/guarded.ts';
 import type { Micros } from '../base/time.ts';
-import { diagnosticsOf, warningFields } from '../base/warning.ts';
+import { asWarning } from '../base/warning.ts';
 import { exerciseIn, routeWarningsIn } from '../check/core/default-checks.ts';
 import type { CheckRunner } from '../check/core/check-runner.ts';
 import type { Check } from '../check/core/check.ts';
@@ -31,7 +30,7 @@ import type { World } from '../world/world.ts';
 import type { ChosenOrder } from '../world/director.ts';
 import { scenarioWarnings, warningsOf } from './warnings.ts';
 import { wordingOf } from '../world/narrator.ts';
-import type { RunOptions } from './run.ts';
+import type { RunOptions } from './run-options.ts';
 
 export interface Finished {
   readonly params: Readonly<Record<string, unknown>>;
@@ -76,7 +75,7 @@ export function conclude(
     ...guarded('warnings', () => scenarioWarnings(scenario, params)),
     ...(run.isAborted ? [] : warningsOf(world, run, engine.reached)),
     ...(run.board.steadyState?.warnings(verdicts) ?? []),
-    ...findings.flatMap(diagnosticsOf),
+    ...findings.flatMap(({ warnings = [] }) => warnings.map(asWarning)),
   ];
   return {
     schemaVersion: RESULT_SCHEMA_VERSION,
@@ -102,7 +101,7 @@ export function conclude(
     ...run.readers.fields,
     ...printedBy(world),
     ...sessionsIn(world),
-    ...warningFields(diagnostics),
+    diagnostics,
     ...defaultCheckFields(world),
     metrics: measured,
     network: { sent, duplicated, delivered, dropped, inFlight },
@@ -146,10 +145,8 @@ function defaultCheckFields(world: World): Pick<RunResult, 'routeWarnings' | 'ex
 
 /** Returns the options that a replay needs, where they differ from the defaults. */
 function replayFields(world: World, options: RunOptions, { healed, order }: Finished): Partial<RunResult> {
-  const { noise, operations, owedFrom, streams } = options;
+  const { noise, operations, owedFrom } = options;
   return {
-    ...(streams === 1 ? { streams } : {}),
-    ...legacyFlagsOf(options),
     ...(typeof world.sequences === 'object' && { sequences: world.sequences }),
     ...(world.sequences === 'explore' && { explored: world.explored }),
     ...(noise === 'nominal' ? { noise } : {}),

@@ -1,5 +1,4 @@
 /** The digest of a finished run. */
-import { hasChange } from '../base/behaviour.ts';
 import { StateDigest } from '../trace/state-digest.ts';
 import { stateFields, type StateField } from '../trace/state-fields.ts';
 import type { Scenario } from './scenario.ts';
@@ -13,7 +12,7 @@ export function digestOf(world: World): string {
     const { disk } = node.used;
     for (const value of disk === undefined ? [node.state] : [node.state, disk.snapshot()]) {
       if (node.guard === undefined) states.fold(value);
-      else states.foldPlainFields(value, hasChange(world.behaviour, 'digestOfLibraryObjects'));
+      else states.foldPlainFields(value);
     }
   }
   world.guards.isObserving = false;

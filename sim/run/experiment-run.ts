@@ -13,12 +13,10 @@ const DURATION = hours(500);
 export function runExperiment(
   scenario: Scenario,
   experiment: ExperimentTask,
-  simulate: (adapted: Scenario) => RunResult,
+  simulate: (adapted: Scenario) => { readonly world: World; readonly result: RunResult },
 ): RunResult {
   let hasOwnChecks = false;
-  // A proof builds a second world for its references.
-  let first: World | undefined;
-  const result = simulate({
+  const { world: first, result } = simulate({
     ...scenario,
     duration: () => DURATION,
     limits: { ...scenario.limits, maxTime: DURATION },
@@ -28,7 +26,6 @@ export function runExperiment(
       const built = scenario.build({ ...context, duration: scenario.duration(context.params) });
       const world = context.world as World;
       world.end = DURATION;
-      first ??= world;
       // Only a load with sessions would end the run.
       if (experiment.stage === 'proof' && !world.nodes.some(({ actor }) => EXPERIMENTS in actor.spec))
         throw new ConfigError(
@@ -48,9 +45,8 @@ export function runExperiment(
     expect: () => holds(),
   });
   const { verdicts } = result;
-  const [report] =
-    first?.nodes.flatMap(({ actor }) => (actor.spec as Partial<RunsExperiments>)[EXPERIMENTS]?.() ?? []) ?? [];
-  const experimented = first?.mask?.(report) ?? report;
+  const [report] = first.nodes.flatMap(({ actor }) => (actor.spec as Partial<RunsExperiments>)[EXPERIMENTS]?.() ?? []);
+  const experimented = first.mask?.(report) ?? report;
   if (experimented === undefined || experiment.stage === 'proof') return { ...result, experiment };
   // After a gap in the simulation, the programs may not have behaved as they really do.
   const gap = verdicts.find((one) => one.gap !== undefined)?.gap;

@@ -6,15 +6,13 @@
 import { durationText, instantText, ms, s, type Micros } from '../base/time.ts';
 import { undecided } from '../base/undecided.ts';
 import { warning, type Warning } from '../base/warning.ts';
-import type { Check, RunView } from '../check/core/check.ts';
+import type { RunView } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';
 import { clientNodeOf } from '../history/client-groups.ts';
+import type { ChangedRun } from './rerun.ts';
 import type { RunResult } from './result.ts';
 import { DEFAULT_RECOVERY } from './scenario.ts';
-
-/** Repeats the run with another duration, which its load receives too, and with only these checks. Returns undefined if it aborts. */
-export type RunLonger = (duration: Micros, checks: readonly Check[]) => RunResult | undefined;
 
 /** A load that cannot be extended must show low goodput for this long. */
 const SHORTEST_OUTAGE: Micros = s(15);
@@ -55,12 +53,12 @@ const timeOf = (verdict: Verdict | undefined): Micros | undefined => verdict?.me
 const hasPermanentFault = ({ faults }: RunView): boolean => faults.some(({ fault }) => fault?.stays === true);
 
 /** Returns whether longer runs show that goodput does not come back. */
-export const staysDown = (view: RunView, runLonger: RunLonger | undefined): boolean =>
-  runLonger !== undefined && observeLonger(view, hasPermanentFault(view), runLonger).outage?.status === 'violated';
+export const staysDown = (view: RunView, rerun: ChangedRun): boolean =>
+  observeLonger(view, hasPermanentFault(view), rerun).outage?.status === 'violated';
 
-export function decideLateRecovery(missed: Verdict, view: RunView, runLonger: RunLonger | undefined): Decision {
+export function decideLateRecovery(missed: Verdict, view: RunView, rerun: ChangedRun): Decision {
   const isPermanent = hasPermanentFault(view);
-  const { recovery, outage, servedAt } = (runLonger && observeLonger(view, isPermanent, runLonger)) ?? {};
+  const { recovery, outage, servedAt } = observeLonger(view, isPermanent, rerun);
   if (outage?.status === 'violated') return { verdict: asOutage(missed, outage) };
   const time = recovery?.status === 'violated' ? undefined : (timeOf(missed) ?? timeOf(recovery));
   if (time !== undefined) return asRecovered(missed, time);
@@ -76,10 +74,10 @@ export function decideLateRecovery(missed: Verdict, view: RunView, runLonger: Ru
   return { verdict: { ...rest, ...undecided('inconclusive', `${missed.message}. ${UNOBSERVED}`) } };
 }
 
-function observeLonger({ end, healedAt = end }: RunView, isPermanent: boolean, runLonger: RunLonger): Observation {
-  const observe = (duration: Micros, within: Micros): Observation => {
+function observeLonger({ end, healedAt = end }: RunView, isPermanent: boolean, rerun: ChangedRun): Observation {
+  const observe = (until: Micros, within: Micros): Observation => {
     const checks = [goodputRecovers({ within }), ...(isPermanent ? [goodputRecovers({ ...DOWN, within })] : [])];
-    const { verdicts = [], engine, operations = [] } = runLonger(duration, checks) ?? {};
+    const { verdicts = [], engine, operations = [] } = rerun({ until, withLoad: true, checks: () => checks }) ?? {};
     const named = (name: string): Verdict | undefined => verdicts.find(({ check }) => check === name);
     const recovery = named(GOODPUT_RECOVERS);
     const outage = isPermanent ? unlessServing(named(DOWN.name)) : recovery;

@@ -22,7 +22,8 @@ import { HistoryReaders } from './history-readers.ts';
 import { pilotRun, reportingCoverage, type Conclusion, type Pilot, type PilotChecks } from './pilot.ts';
 import { RequiredRecovery } from './required-recovery.ts';
 import type { RunResult } from './result.ts';
-import { evaluate, spanOf } from './run.ts';
+import { runForCheck } from './run.ts';
+import { evaluate, spanOf } from './simulate.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The times of faults that are still being chosen. */
@@ -187,7 +188,7 @@ export function evaluatedPilotRun(
       const ended = { planned, injector: live.injector, healed, recovery, readers, declared, checks, board, audits };
       return concluding(counts.runToEnd(live, end, limits, guard), (engine) => {
         const plain = { ...ended, engine, params: options.params, isBaseline: false, hasOwnFaults: () => false };
-        verdicts = { faults, result: evaluate(scenario, world, options, plain) };
+        verdicts = { faults, result: evaluate(scenario, world, options, { ...plain, run: runForCheck }) };
       });
     };
     return { count: () => counts.count(), finish };

@@ -17,7 +17,7 @@ import { hangGuardOf, type HangGuard } from './hangs/hang-guard.ts';
 import { isHang } from './hangs/known-hangs.ts';
 import { varyTiming, worldOf } from './world-of.ts';
 import { readParams } from './params.ts';
-import type { RunOptions } from './run.ts';
+import type { RunOptions } from './run-options.ts';
 import type { Scenario } from './scenario.ts';
 
 export interface Pilot {

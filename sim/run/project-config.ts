@@ -32,8 +32,6 @@ export interface ProjectConfig {
    * @defaultValue `'10m'`
    */
   readonly timeout?: string;
-  /** @deprecated Use `timeout`. */
-  readonly limit?: string;
   /**
    * The content of HTML reports: the `recorded` trace, or only the `seed`, from which the browser replays the run.
    * @defaultValue `'recorded'`

@@ -1,6 +1,5 @@
 /** Reads and replays repros. HTML reports only create them, so their simulator does not include this module. */
 import * as v from 'valibot';
-import { Behaviour, NUMBERED_BEHAVIOURS, type LegacyFlags } from '../base/behaviour.ts';
 import { recordOf } from '../base/record-schema.ts';
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -8,9 +7,10 @@ import { isCheckNamed } from '../check/core/check-id.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { parseSchedule } from '../faults/core/schedule.ts';
 import type { SameFields } from '../faults/schemas/same-type.ts';
-import type { Streams } from '../random/seed-key.ts';
+import { migrateRepro } from '../migration/index.ts';
 import type { RunResult } from './result.ts';
-import { run, type RunOptions } from './run.ts';
+import { run } from './run.ts';
+import type { RunOptions } from './run-options.ts';
 import type { Scenario } from './scenario.ts';
 import { directorOf, replayOptionsOf, REPRO_SCHEMA_VERSION, type Repro } from './repro.ts';
 import { experimentSchema, sequencesSchema } from './sequences-schema.ts';
@@ -55,13 +55,6 @@ const schema = v.strictObject({
   given: v.optional(text),
   params: recordOf(v.unknown()),
   seed: text,
-  streams: v.optional(v.picklist([1, 2])),
-  legacyPrograms: v.optional(v.literal(true)),
-  legacyTiming: v.optional(v.literal(true)),
-  legacyBehaviour: v.optional(v.literal(true)),
-  legacyRoutes: v.optional(v.literal(true)),
-  legacyDesigns: v.optional(v.literal(true)),
-  behaviour: v.optional(v.picklist(NUMBERED_BEHAVIOURS)),
   sequences: v.optional(sequencesSchema),
   experiment: v.optional(experimentSchema),
   schedule: v.array(v.unknown()),
@@ -115,30 +108,14 @@ function expectedBy(issue: v.BaseIssue<unknown>): string {
     : 'a value for this required field';
 }
 
-/** Returns the streams version of a repro. A version 1 repro does not record it. */
-const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'streams'>): Streams =>
-  streams ?? (schemaVersion === 1 ? 1 : 2);
-
-/** Returns the options that the engine version of a repro implies. */
-function legacyOf({ engine, uses, file, behaviour }: Repro): LegacyFlags {
-  if (engine === '0.8.0') return { behaviour: behaviour ?? Behaviour.v0_8 };
-  if (engine === '0.7.0') return { behaviour: Behaviour.v0_7 };
-  if (!Object.keys(uses ?? {}).some((name) => /^(Node$|Go\b)/.test(name))) {
-    if (file !== undefined && /^0\.[1-4]\./.test(engine)) return { legacyBehaviour: true };
-    return /^0\.[1-6]\./.test(engine) ? { legacyDesigns: true } : {};
-  }
-  if (engine === '0.2.0') return { legacyPrograms: true };
-  if (engine === '0.4.0') return { legacyBehaviour: true };
-  if (engine === '0.5.0') return { legacyRoutes: true };
-  if (engine === '0.6.0') return { legacyDesigns: true };
-  return engine === '0.3.0' ? { legacyTiming: true } : {};
-}
-
 /**
  * Parses a repro of any schema version and upgrades it to the current one.
  * @throws ConfigError if a field is invalid.
  */
-export function parseRepro(value: unknown, where = 'repro'): Repro {
+export const parseRepro = (value: unknown, where = 'repro'): Repro => validateRepro(migrateRepro(value), where);
+
+/** @throws ConfigError if a field of a migrated repro is invalid. */
+export function validateRepro(value: unknown, where: string): Repro {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw new ConfigError(where, value, 'a repro: an object with scenario, seed, schedule and more');
   }
@@ -167,7 +144,7 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
     throw error;
   }
   const repro = parsed.output satisfies SameFields<Repro, typeof parsed.output>;
-  return { ...repro, schemaVersion: REPRO_SCHEMA_VERSION, streams: streamsOf(repro), ...legacyOf(repro) };
+  return { ...repro, schemaVersion: REPRO_SCHEMA_VERSION };
 }
 
 /** The result of comparing a replay with its repro. `passes now` shows no fix: another release or other code can change the timing. */
@@ -195,8 +172,6 @@ export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOption
     run(scenario, {
       ...options,
       ...replayOptionsOf(repro),
-      streams: streamsOf(repro),
-      ...legacyOf(repro),
       ...director,
       seed,
       params,

@@ -2,23 +2,20 @@
  * Repro files. A repro holds everything needed to repeat a run and to check that the result is unchanged. It contains
  * the full fault schedule, because a schedule reproduces a bug more reliably than the seed that generated it.
  */
-import { legacyFlagsOf, type LegacyFlags } from '../base/behaviour.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { checkIdOf } from '../check/core/check-id.ts';
-import type { Streams } from '../random/seed-key.ts';
 import type { Choices } from '../trace/exercise-record.ts';
 import type { RunResult } from './result.ts';
-import type { RunOptions } from './run.ts';
+import type { RunOptions } from './run-options.ts';
 import { replayOrder, orderRules, type Director, type OrderOptions } from '../world/director.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 import type { ExperimentTask } from '../world/experiment.ts';
 import type { RequestSequence } from '../world/request-sequence.ts';
 
-/** Version 1 (engine 0.1.0) has no `streams` field, and implies `streams: 1`. */
 export const REPRO_SCHEMA_VERSION = 2;
 
 /** Everything needed to reproduce a run, as plain data. */
-export type Repro = LegacyFlags<true | undefined> & {
+export type Repro = {
   schemaVersion: 1 | typeof REPRO_SCHEMA_VERSION;
   /** The scenario's name. */
   scenario: string;
@@ -31,8 +28,6 @@ export type Repro = LegacyFlags<true | undefined> & {
   given?: string | undefined;
   params: { [name: string]: unknown };
   seed: string;
-  /** The version of the algorithm that derives random streams from the seed. It is 1 for a version 1 repro. */
-  streams?: Streams | undefined;
   /** The request sequences that the load replayed. */
   sequences?: RequestSequence[] | undefined;
   /** The experiment that the load performed. */
@@ -155,8 +150,6 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
     ...(source.given === undefined ? {} : { given: source.given }),
     params: result.params,
     seed: result.seed,
-    streams: result.streams ?? 2,
-    ...legacyFlagsOf(result),
     ...(result.experiment && { experiment: result.experiment }),
     ...(result.sequences && { sequences: [...result.sequences] }),
     schedule: [...result.schedule],
@@ -181,19 +174,14 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
  */
 export function replayOptionsOf({
   noise,
-  streams,
   sequences,
   experiment,
   limited,
   owedFrom,
   order,
-  ...flags
-}: Pick<Repro, 'noise' | 'streams' | keyof LegacyFlags | 'limited' | 'owedFrom' | 'order' | 'experiment'> & {
+}: Pick<Repro, 'noise' | 'limited' | 'owedFrom' | 'order' | 'experiment'> & {
   readonly sequences?: readonly RequestSequence[] | undefined;
-}): Pick<
-  RunOptions,
-  'noise' | 'streams' | keyof LegacyFlags | 'sequences' | 'experiment' | 'operations' | 'owedFrom' | 'director'
-> {
+}): Pick<RunOptions, 'noise' | 'sequences' | 'experiment' | 'operations' | 'owedFrom' | 'director'> {
   const operations: OperationLimits | undefined = limited && {
     ...(limited.before === undefined ? {} : { before: limited.before }),
     ...(limited.perClient === undefined ? {} : { perClient: limited.perClient }),
@@ -203,8 +191,6 @@ export function replayOptionsOf({
   };
   return {
     ...(noise === undefined ? {} : { noise }),
-    ...(streams === undefined ? {} : { streams }),
-    ...legacyFlagsOf(flags),
     ...(sequences && { sequences }),
     ...(experiment && { experiment }),
     ...(operations === undefined ? {} : { operations }),

@@ -13,7 +13,8 @@ import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 import type { RequestTotals } from './history-readers.ts';
-import { decideLateRecovery, type RunLonger } from './late-recovery.ts';
+import { decideLateRecovery } from './late-recovery.ts';
+import type { ChangedRun } from './rerun.ts';
 import { hasDefaultRecovery, USES_DEFAULT_CHECKS, type Scenario } from './scenario.ts';
 
 /** The minimum period over which goodput is measured after the faults. */
@@ -85,11 +86,11 @@ export class RequiredRecovery {
     verdicts: readonly Verdict[],
     params: Params,
     view: RunView,
-    runLonger: RunLonger | undefined,
+    rerun: ChangedRun,
   ): readonly Verdict[] {
     const missed = verdicts.find(({ check, status }) => check === GOODPUT_RECOVERS && status === 'violated');
     if (this.from === undefined || missed === undefined || statesDeadline(this.scenario, params)) return verdicts;
-    const decided = decideLateRecovery(missed, view, runLonger);
+    const decided = decideLateRecovery(missed, view, rerun);
     if (decided.warning !== undefined) this.warnings.push(decided.warning);
     return verdicts.flatMap((verdict) => (verdict === missed ? (decided.verdict ?? []) : verdict));
   }

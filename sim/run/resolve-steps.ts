@@ -18,7 +18,7 @@ import type { FaultStep } from '../faults/kinds/step.ts';
 import type { Action, NodeStep } from '../world/steps.ts';
 import type { World } from '../world/world.ts';
 import { pilotRun, type Pilot } from './pilot.ts';
-import type { RunOptions } from './run.ts';
+import type { RunOptions } from './run-options.ts';
 import type { Scenario } from './scenario.ts';
 
 export interface Resolved {

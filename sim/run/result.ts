@@ -1,5 +1,4 @@
 /** The result of a run, as plain, versioned data. It is the only input of every report and of replay. */
-import type { LegacyFlags } from '../base/behaviour.ts';
 import type { Warning, WarningReview } from '../base/warning.ts';
 import type { LedgerRow, Staleness } from './audit.ts';
 import type { SessionSummary } from './session-summary.ts';
@@ -76,7 +75,7 @@ export interface NetworkTotals {
 }
 
 /** The result of a run: verdicts, operation history, metrics and digest. */
-export interface RunResult extends Lesson, LegacyFlags {
+export interface RunResult extends Lesson {
   readonly schemaVersion: typeof RESULT_SCHEMA_VERSION;
   readonly version: string;
   readonly scenario: string;
@@ -87,8 +86,6 @@ export interface RunResult extends Lesson, LegacyFlags {
   /** The names of the parameters that are durations, in µs. */
   readonly durations?: readonly string[];
   readonly seed: string;
-  /** Present if the random streams were derived from the seed as in version 0.1.0. */
-  readonly streams?: 1;
   /** The request sequences that the load replayed, if the run is a schedule of a search that has explored. */
   readonly sequences?: readonly RequestSequence[];
   /** The experiment that the load performed, if the run proves a finding of one. */
@@ -213,10 +210,8 @@ export interface RunResult extends Lesson, LegacyFlags {
   readonly staleness?: readonly Staleness[];
   /** All warnings of the run, after `--strict` and the accepted ones. The command line adds it. */
   readonly review?: WarningReview;
-  /** Caveats about the verdicts, such as unhandled failures and checks that could not be evaluated. */
-  readonly warnings: readonly string[];
-  /** The same caveats, each with its code and subject. Every result since 0.6.0 has them. */
-  readonly diagnostics?: readonly Warning[];
+  /** Caveats about the verdicts, such as unhandled failures and checks that could not be evaluated. Each has a stable `code`. */
+  readonly diagnostics: readonly Warning[];
   /** The mistakes in the code of actors. Absent if there are none. */
   readonly actorWarnings?: readonly ActorWarning[];
   /** @internal The values that the digest has read from the final state. Only a test of determinism asks for them. */

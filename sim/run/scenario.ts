@@ -15,6 +15,7 @@ import type { Limits } from '../kernel/limits.ts';
 import type { SteadyStateOptions } from '../check/steady-state/options.ts';
 import type { Audit } from './audit.ts';
 import { checkParamSpecs, type ParamSpecs, type ParamsOf } from './params.ts';
+import type { ChangedRun } from './rerun.ts';
 import { CALLBACK_KINDS, type CallbackKind } from '../world/guards/dropped-callbacks.ts';
 import type { World } from '../world/world.ts';
 import { labelsFrom, SCENARIO_NAME, type Lesson } from './scenario-labels.ts';
@@ -124,7 +125,7 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    * Returns warnings about the scenario itself, such as an option without effect. They are added to the result.
    * @defaultValue No warnings.
    */
-  warnings?(params: ParamsOf<D>): readonly string[];
+  warnings?(params: ParamsOf<D>): readonly (Warning | string)[];
   /**
    * Returns the assumptions that can hide a failure. A search prints them, because it does not run the `audits` that test them.
    * @defaultValue None.
@@ -202,8 +203,7 @@ export interface FinishedRun {
   links(): readonly (readonly [string, string])[];
   /** Returns whether goodput is still low at the end, and also in a much longer run. */
   staysDown(): boolean;
-  /** Returns the verdicts of a run with the same seed and options, or none if it ends with an error. */
-  repeat(scenario: Scenario, faults: readonly Fault[]): readonly Verdict[];
+  readonly rerun: ChangedRun;
 }
 
 /** A validated scenario, as returned by `defineScenario`. The types of its parameters and nodes are erased. */
@@ -223,9 +223,7 @@ export interface Scenario extends Lesson {
   checks(built: unknown): readonly Check[];
   audits?(built: unknown): readonly Audit[];
   steadyState?(built: unknown): SteadyStateOptions | undefined;
-  warnings?(params: Readonly<Record<string, unknown>>): readonly string[];
-  /** @internal */
-  diagnostics?(params: Readonly<Record<string, unknown>>): readonly Warning[];
+  warnings?(params: Readonly<Record<string, unknown>>): readonly (Warning | string)[];
   /** @internal Returns the parameters that shorten failure detection, if that can outlast the faults of a scan. */
   fastFailover?(params: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined;
   /** @internal Returns what clients and consumers depend on, or the work that an SLO with this scope measures. */

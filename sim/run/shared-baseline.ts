@@ -7,7 +7,7 @@ import type { FaultlessRun } from '../check/core/check.ts';
 import type { World } from '../world/world.ts';
 import { readParams } from './params.ts';
 import type { RunResult } from './result.ts';
-import type { RunOptions } from './run.ts';
+import type { RunOptions } from './run-options.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The key is a symbol, so that scenarios that are derived by spreading share the baseline too. */
@@ -47,7 +47,7 @@ export function sharedBaseline(
   const kept = scenario[SHARED];
   if (kept === undefined) return undefined;
   const { record: _r, traffic: _t, history: _h, baseline: _b, owedFrom: _o, director: _d, ...rest } = given;
-  const options = { streams: 2 as const, ...rest, params: readParams(scenario.params, given.params), faults: [] };
+  const options = { ...rest, params: readParams(scenario.params, given.params), faults: [] };
   const key = canonicalJson(options);
   if (kept.keys.includes(key)) return kept.baseline;
   kept.keys = [];

@@ -8,10 +8,8 @@ import { warning, type Warning } from '../base/warning.ts';
 import type { Check, RunView } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
+import type { ChangedRun } from './rerun.ts';
 import type { RunResult } from './result.ts';
-
-/** Repeats the run with its own checks until a later time. Returns undefined if it aborts. */
-export type RunUntil = (end: Micros) => RunResult | undefined;
 
 /** It is enough for two heartbeats of 30 s and a reconnect. */
 const SETTLING = s(70);
@@ -39,13 +37,12 @@ interface Ended {
   readonly world: World;
   readonly view: RunView;
   readonly checks: readonly Check[];
-  /** Undefined if the run may not be repeated. */
-  readonly runUntil: RunUntil | undefined;
+  readonly rerun: ChangedRun;
   readonly warnings: Warning[];
 }
 
 export function afterSlowConnections(verdicts: readonly Verdict[], run: Ended): readonly Verdict[] {
-  const { world, view, checks, runUntil } = run;
+  const { world, view, checks, rerun } = run;
   if (!world.network.dead.usesWeb || (view.firstFaultAt ?? Infinity) >= view.end) return verdicts;
   const suspects = verdicts.filter((one) => {
     const check = checks.find(({ name }) => name === one.check);
@@ -53,16 +50,16 @@ export function afterSlowConnections(verdicts: readonly Verdict[], run: Ended): 
   });
   const from = suspects.length === 0 ? undefined : lastDisturbance(world, view);
   if (from === undefined || view.end >= from + SETTLING) return verdicts;
-  const longer = runUntil && longerRun(runUntil, settledAfter(from), suspects);
+  const longer = longerRun(rerun, settledAfter(from), suspects);
   return verdicts.map((verdict) => (suspects.includes(verdict) ? decided(verdict, longer, run) : verdict));
 }
 
-function longerRun(runUntil: RunUntil, first: Micros, suspects: readonly Verdict[]): RunResult | undefined {
-  let result = runUntil(first);
+function longerRun(rerun: ChangedRun, first: Micros, suspects: readonly Verdict[]): RunResult | undefined {
+  let result = rerun({ until: first });
   for (let runs = 1; runs < MAX_RUNS && result?.connectionsDueAt !== undefined; runs++) {
     const { verdicts, connectionsDueAt: dueAt } = result;
     if (suspects.every(({ check }) => verdicts.some((one) => one.check === check && one.status === 'held'))) break;
-    result = runUntil(settledAfter(dueAt)) ?? result;
+    result = rerun({ until: settledAfter(dueAt) }) ?? result;
   }
   return result;
 }

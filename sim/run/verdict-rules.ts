@@ -2,7 +2,6 @@
  * The rules that turn the verdicts of a run's checks into those of its result, in order. A rule can add a verdict,
  * remove one, or make one undecided. No rule changes a status to `violated`, and only a longer run can change one to `held`.
  */
-import { hasChange } from '../base/behaviour.ts';
 import type { Micros } from '../base/time.ts';
 import {
   withoutIdleComponents,
@@ -21,10 +20,10 @@ import type { Rerun, Status, Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 import { withClearMessage } from './clear-messages.ts';
 import type { RequestTotals } from './history-readers.ts';
-import type { RunLonger } from './late-recovery.ts';
 import type { RequiredRecovery } from './required-recovery.ts';
+import type { ChangedRun } from './rerun.ts';
 import { undecidedIfStepsMissed } from './resolve-steps.ts';
-import { afterSlowConnections, type RunUntil } from './slow-connections.ts';
+import { afterSlowConnections } from './slow-connections.ts';
 
 /** The facts about an ended run that the rules read. */
 interface RunFacts {
@@ -46,11 +45,32 @@ interface RunFacts {
   readonly assertions: readonly Verdict[];
   readonly withoutFaults: () => FaultlessRun | undefined;
   readonly review: (verdicts: readonly Verdict[]) => readonly Verdict[];
-  /** Undefined if the run may not be repeated. */
-  readonly rerun: Rerun | undefined;
-  readonly extend?: Extend | undefined;
-  readonly runLonger?: RunLonger | undefined;
-  readonly runUntil?: RunUntil | undefined;
+  readonly rerun: ChangedRun;
+  /** It is false for a rerun and for the many runs of a measurement. Only a late recovery is still decided by a rerun then. */
+  readonly allowsReruns: boolean;
+}
+
+const NO_RERUN: ChangedRun = () => undefined;
+
+/** A closed queue means that the run has ended early, so a longer one would end there too. */
+const longerRuns = ({ world, rerun }: RunFacts): ChangedRun => (world.queue.isClosed ? NO_RERUN : rerun);
+
+const extensionOf =
+  ({ rerun, allowsReruns }: RunFacts): Extend =>
+  (prepare) => {
+    let last: World | undefined;
+    if (allowsReruns) rerun({ checks: () => [], prepare: (world) => prepare((last = world)) });
+    return last;
+  };
+
+/** Returns undefined if the run may not be repeated with other parameters. */
+function otherParamsOf({ world, rerun, allowsReruns }: RunFacts): Rerun | undefined {
+  if (world.isScreening || !allowsReruns) return undefined;
+  return (params) => {
+    if (world.skippedReruns === undefined) return rerun({ params })?.verdicts ?? [];
+    world.skippedReruns.wasNeeded = true;
+    return [];
+  };
 }
 
 interface VerdictRule {
@@ -92,20 +112,18 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     reason: 'A deadline that the scenario does not state must not fail it.',
     place: 'After the rules that remove a recovery verdict, so that a removed verdict does not trigger a longer run.',
     may: { remove: ['violated'], withhold: ['violated'], pass: ['violated'] },
-    apply: (verdicts, { world, recovery, params, board, runLonger }) =>
-      hasChange(world.behaviour, 'lateRecovery')
-        ? recovery.withoutDefaultDeadline(verdicts, params, board.view, runLonger)
-        : verdicts,
+    apply: (verdicts, run) =>
+      run.recovery.withoutDefaultDeadline(verdicts, run.params, run.board.view, longerRuns(run)),
   },
   {
     name: 'assertions and default checks',
     reason: 'Assertions, programs and async nodes supply checks that the scenario does not list.',
     place: 'Before the rules about the whole run, which apply to these verdicts too.',
     may: { add: ['held', 'violated', 'undecided'] },
-    apply: (verdicts, { assertions, world, board, declared, withoutFaults, extend }) => [
+    apply: (verdicts, run) => [
       ...verdicts,
-      ...assertions,
-      ...defaultVerdicts(world, board.view, declared, withoutFaults, extend),
+      ...run.assertions,
+      ...defaultVerdicts(run.world, run.board.view, run.declared, run.withoutFaults, extensionOf(run)),
     ],
   },
   {
@@ -113,7 +131,7 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     reason: 'A check must not hold only because the run ended early.',
     place: 'Before the other rules that withhold any pass, because it repeats the run only for checks that held.',
     may: { withhold: ['held'] },
-    apply: (verdicts, { board, events, rerun }) => board.steadyState?.confirmed(verdicts, events, rerun) ?? verdicts,
+    apply: (verdicts, run) => run.board.steadyState?.confirmed(verdicts, run.events, otherParamsOf(run)) ?? verdicts,
   },
   {
     name: 'baseline coverage',
@@ -134,8 +152,11 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     reason: 'A final state must not fail because the run ended before a node could notice a dead connection.',
     place: 'After "unsurvivable faults", so that a withheld verdict does not trigger a longer run.',
     may: { withhold: ['violated'], pass: ['violated'] },
-    apply: (verdicts, { world, board, checks, runUntil, recovery }) =>
-      afterSlowConnections(verdicts, { world, view: board.view, checks, runUntil, warnings: recovery.warnings }),
+    apply(verdicts, run) {
+      const { world, board, checks, recovery } = run;
+      const rerun = run.allowsReruns ? longerRuns(run) : NO_RERUN;
+      return afterSlowConnections(verdicts, { world, view: board.view, checks, rerun, warnings: recovery.warnings });
+    },
   },
   {
     name: 'dropped callbacks',

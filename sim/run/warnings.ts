@@ -1,6 +1,6 @@
 /** Lists the caveats about the verdicts of a run. */
 import { durationText, type Micros } from '../base/time.ts';
-import { diagnosticsOf, warning, type Warning } from '../base/warning.ts';
+import { asWarning, warning, type Warning } from '../base/warning.ts';
 import { applicableChecks, skippedBySeed } from '../check/core/applicability.ts';
 import type { Check } from '../check/core/check.ts';
 import { defaultChecksIn } from '../check/core/default-checks.ts';
@@ -41,10 +41,9 @@ function linkWarnings({ unknownTransports, hasResets, hasStreams }: World['topol
 
 /** Returns the warnings about the scenario itself. */
 export const scenarioWarnings = (
-  scenario: Pick<Scenario, 'warnings' | 'diagnostics'>,
+  scenario: Pick<Scenario, 'warnings'>,
   params: RunResult['params'],
-): readonly Warning[] =>
-  diagnosticsOf({ warnings: scenario.warnings?.(params), diagnostics: scenario.diagnostics?.(params) });
+): readonly Warning[] => scenario.warnings?.(params).map(asWarning) ?? [];
 
 interface Evaluated {
   readonly recovery: RequiredRecovery;

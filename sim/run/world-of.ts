@@ -1,24 +1,21 @@
 /** Creates the empty world of a run. */
-import { hasChange, legacyFlagsOf, NUMBERED_BEHAVIOURS } from '../base/behaviour.ts';
-import { ConfigError } from '../base/errors.ts';
 import { conditionsOf } from '../base/run-seed.ts';
 import type { Check } from '../check/core/check.ts';
 import { provideAssertions } from '../check/core/host-assertions.ts';
 import type { Limits } from '../kernel/limits.ts';
-import { seedFor, type Streams } from '../random/seed-key.ts';
 import type { Trace } from '../trace/trace.ts';
 import { VariedTiming } from '../world/varied-timing.ts';
 import type { WorldOptions } from '../world/world-options.ts';
 import { World } from '../world/world.ts';
 
-type Options = Omit<WorldOptions, 'trace' | 'maxPending'> & { readonly streams?: Streams };
+type Options = Omit<WorldOptions, 'trace' | 'maxPending'>;
 
 /**
  * Varies the timing of programs if the seed asks for it. An SLO is about the usual timing, so its scenario keeps that.
  * `declared` are the scenario's own checks. Those that a run evaluates depend on its faults, and the timing must not.
  */
 export function varyTiming(world: World, { noise }: Options, declared: readonly Check[]): void {
-  if (!world.conditions.variesTiming || noise === 'nominal' || !hasChange(world.behaviour, 'variedTiming')) return;
+  if (!world.conditions.variesTiming || noise === 'nominal') return;
   const hasPrograms = world.nodes.some(({ actor }) => actor.spec.process?.closeConnection !== undefined);
   if (hasPrograms && declared.every(({ kind }) => kind !== 'slo'))
     world.network.variedTiming = new VariedTiming(world.seed);
@@ -26,23 +23,15 @@ export function varyTiming(world: World, { noise }: Options, declared: readonly 
 
 /** The caller must run the world's `cleanUps`, which restore the host's functions. */
 export function worldOf(options: Options, trace: Trace | undefined, { maxPending }: Limits): World {
-  const { seed, noise, operations, traffic = trace !== undefined, streams = 2 } = options;
-  if (streams !== 1 && streams !== 2) throw new ConfigError('streams', streams, '1 or 2');
-  if (options.behaviour !== undefined && !NUMBERED_BEHAVIOURS.includes(options.behaviour))
-    throw new ConfigError(
-      'behaviour',
-      options.behaviour,
-      `${NUMBERED_BEHAVIOURS.join(', ')}, or no such option for this release`,
-    );
+  const { seed, noise, operations, traffic = trace !== undefined } = options;
   const conditions = conditionsOf(seed);
   const world = new World({
-    seed: seedFor(conditions.base, streams),
+    seed: conditions.base,
     trace,
     maxPending,
     noise,
     operations,
     traffic,
-    ...legacyFlagsOf(options),
     sequences: options.sequences,
     experiment: options.experiment,
   });

@@ -69,4 +69,3 @@ export {
   type OrderRules,
   type Position,
 } from '../world/director.ts';
-export * from './deprecated.ts';

@@ -1,6 +1,7 @@
 /** Runs a scenario and collects its spans. */
 import { ConfigError } from '../base/errors.ts';
-import { run, type RunOptions } from '../run/run.ts';
+import { run } from '../run/run.ts';
+import type { RunOptions } from '../run/run-options.ts';
 import type { RunResult } from '../run/result.ts';
 import type { Scenario } from '../run/scenario.ts';
 import type { World } from '../world/world.ts';

@@ -48,9 +48,9 @@ export class StateDigest {
     this.digest = digest;
   }
 
-  /** Adds any value, without the fields that are not plain data. See `digestedFormOf` for `usesJson`. */
-  foldPlainFields(value: unknown, usesJson: boolean): void {
-    this.usesJson = usesJson;
+  /** Adds any value, without the fields that are not plain data. An object's `toJSON()` stands for it. */
+  foldPlainFields(value: unknown): void {
+    this.usesJson = true;
     if (!this.foldIfPlain(value))
       for (const field of Object.values(Object.getOwnPropertyDescriptors(value))) this.foldIfPlain(field.value);
     this.usesJson = false;

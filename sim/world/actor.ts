@@ -127,8 +127,6 @@ export interface Actor<S, P> {
    * sent, so a model can gain a protocol without changing existing runs.
    */
   readonly optionalFlows?: { readonly [M in keyof P]?: (payload: Payload<P, M>, ctx: Context<S>) => Flow<Reply<P, M>> };
-  /** @deprecated Use `optionalFlows`. */
-  readonly doors?: { readonly [M in keyof P]?: (payload: Payload<P, M>, ctx: Context<S>) => Flow<Reply<P, M>> };
   /** A fallback for every message that has no handler. Proxies use it. */
   readonly forward?: (message: string, payload: unknown, ctx: Context<S>) => Flow<unknown>;
   /**
@@ -136,8 +134,6 @@ export interface Actor<S, P> {
    * @defaultValue `['health']`
    */
   readonly controlMessages?: readonly string[];
-  /** @deprecated Use `controlMessages`. */
-  readonly upkeep?: readonly string[];
   /**
    * The nodes whose logs this actor fetches with `/logs`. They log each request that has an `operation` field, and each
    * `ctx.note`.
@@ -162,8 +158,6 @@ export interface Actor<S, P> {
    * is asserted at the end of each run, for every node that never crashed.
    */
   readonly conservation?: ConservationRule<S>;
-  /** @deprecated Use `conservation`. */
-  readonly books?: ConservationRule<S>;
   /**
    * Computes named metrics at the end of the run. Reports show them, and measurements compare them as `<node>/<name>`.
    * `state` is undefined if the node is down. Return undefined for a value that is unknown.

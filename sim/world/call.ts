@@ -1,5 +1,4 @@
 /** Remote procedure calls: a request, a timeout on the caller's clock, and the response. */
-import { hasChange } from '../base/behaviour.ts';
 import { NO_EVENT } from '../kernel/event-queue.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
 import { asResponse, CallError, reject, timeout } from './call-error.ts';
@@ -78,8 +77,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   override wake(): void {
     this.alarm = NO_EVENT;
     // A timeout that a pause has held cannot be cancelled, so it may fire after the call has ended.
-    // Up to 0.6.0 it was logged, and collected logs are part of the digest.
-    if (!this.waiting && hasChange(this.to.world.behaviour, 'silentLateTimeouts')) return;
+    if (!this.waiting) return;
     this.from?.world.trace?.timedOut(this.from, this);
     this.from?.world.traffic?.timedOut(this.from.index, this.to.index, this);
     const failure = this.timeoutError();
@@ -150,9 +148,8 @@ export class Response {
 /** Creates the response to a call. A custom actor chooses the kinds of its errors itself. */
 export function responseTo(call: CallOp, succeeded: boolean, value: unknown): Response {
   if (succeeded) return call.spoilt ? badVersionResponse(call) : new Response(call, true, value);
-  const { id, guard, world } = call.to;
-  const isConverted =
-    value instanceof CallError && guard === undefined && hasChange(world.behaviour, 'convertedCallErrors');
+  const { id, guard } = call.to;
+  const isConverted = value instanceof CallError && guard === undefined;
   // A model that resets its own connection names itself in `detail`.
   return new Response(call, false, isConverted && value.detail !== id ? asResponse(value) : value);
 }

@@ -52,10 +52,9 @@ export class CompiledActor {
     const flows = (actor.flows ?? {}) as unknown as Record<string, FlowHandler>;
     for (const name of Object.keys(on)) this.steps[messages.of(name)] = on[name];
     for (const name of Object.keys(flows)) this.flows[messages.of(name)] = flows[name];
-    // The deprecated names take precedence: older code spreads a built-in actor and overrides its fields under those names.
-    this.optionalFlows = { ...this.spec.optionalFlows, ...this.spec.doors } as Record<string, FlowHandler>;
-    this.controlMessages = actor.upkeep ?? actor.controlMessages ?? ['health'];
-    this.conservation = this.spec.books ?? this.spec.conservation;
+    this.optionalFlows = { ...this.spec.optionalFlows } as Record<string, FlowHandler>;
+    this.controlMessages = actor.controlMessages ?? ['health'];
+    this.conservation = this.spec.conservation;
     const timers = (actor.timers ?? {}) as unknown as Record<string, TimerStep>;
     this.timerNames = Object.keys(timers);
     this.timerSteps = this.timerNames.map((name) => timers[name] as TimerStep);

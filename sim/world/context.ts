@@ -1,5 +1,4 @@
 /** The API of an actor: its own node, and messaging. A handler cannot reach any other part of the engine. */
-import { hasChange, type Behaviour } from '../base/behaviour.ts';
 import { SimulationError } from '../base/errors.ts';
 import { parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { Invocation } from '../history/history.ts';
@@ -23,7 +22,7 @@ import { exit, processOf, type ProcessHandle } from './process.ts';
 import type { Load } from './load.ts';
 import type { LogBatch, LogPosition } from './logs.ts';
 import type { Measured, Meters } from './meters.ts';
-import type { SendOptions, CallOptions } from './message-options.ts';
+import { callOptionsOf, type CallOptions, type SendOptions } from './message-options.ts';
 import type { ClientPlan } from './kept-operations.ts';
 import type { Node } from './node.ts';
 import type { NodeClock } from './node-clock.ts';
@@ -111,14 +110,8 @@ export class Context<S = unknown> {
    * @internal
    */
   chanceFor(subject: string | undefined, p: number): boolean {
-    if (subject === undefined || p === 0 || p === 1 || !hasChange(this.behaviour, 'stableRetrySamples'))
-      return this.random.chance(p);
+    if (subject === undefined || p === 0 || p === 1) return this.random.chance(p);
     return this.#world.samples.first(subject, this.random.next()) < p;
-  }
-
-  /** @internal */
-  get behaviour(): Behaviour {
-    return this.#world.behaviour;
   }
 
   get disk(): ActorDisk {
@@ -175,16 +168,17 @@ export class Context<S = unknown> {
   /**
    * Sends a request and waits for the response: `yield* ctx.call(ref, 'get', { key }, { timeout: ms(5) })`. It can fail
    * with a CallError: `timeout` or `reset` (the effect is unknown), or `rejected` or `queue-full` (see `definite`).
+   * A duration in place of the options is the timeout.
    */
   call<P, M extends MessageOf<P>>(
     to: NodeRef<P>,
     message: M,
     payload: Payload<P, M>,
-    options: CallOptions = {},
+    options: CallOptions | Duration = {},
   ): Op<Reply<P, M>> {
     const delay = this.#world.withholding?.rejectionDelay(this.#node);
     if (delay !== undefined) return awaited(this.#node, 'ctx.call', new SkippedCall(delay) as Op<Reply<P, M>>);
-    const call = createCall(this.#node, to, message, this.#outgoing(to, message, payload), options);
+    const call = createCall(this.#node, to, message, this.#outgoing(to, message, payload), callOptionsOf(options));
     return awaited(this.#node, 'ctx.call', call as Op<Reply<P, M>>);
   }
 

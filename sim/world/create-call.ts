@@ -26,8 +26,7 @@ export function createCall(
   const named = world.nodes[to.index] as Node;
   const target = world.endpoints === undefined ? named : world.endpoints.route(named, message);
   if (target === undefined) return new FlowOp(refusedCall(to, new SleepOp(REFUSAL_DELAY)));
-  const given = options.timeout ?? options.deadline;
-  const timeout = given === undefined ? DEFAULT_TIMEOUT : duration(given, 'timeout');
+  const timeout = options.timeout === undefined ? DEFAULT_TIMEOUT : duration(options.timeout, 'timeout');
   const size = options.sizeBytes ?? DEFAULT_SIZE_BYTES;
   const replySize = options.replySizeBytes ?? DEFAULT_SIZE_BYTES;
   const { retry, connectTimeout } = options;

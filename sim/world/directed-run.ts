@@ -1,5 +1,4 @@
 /** The event loop of a directed run, in which a director chooses each next event. */
-import { hasChange } from '../base/behaviour.ts';
 import { SimulationError } from '../base/errors.ts';
 import { instantText, type Micros } from '../base/time.ts';
 import { slicesUntil, type EngineStatistics, type Slices } from '../kernel/engine.ts';
@@ -194,10 +193,9 @@ export class DirectedRun implements Position {
   private catchUp(): void {
     const { world } = this;
     const { all } = this.pending;
-    let overdue = all.filter(({ due }) => due < world.now);
+    if (all.every(({ due }) => due >= world.now)) return;
     // Timers and streams keep their order, so the events that are due exactly now move behind the overdue ones.
-    if (overdue.length > 0 && hasChange(world.behaviour, 'overdueEventOrder'))
-      overdue = all.filter(({ due }) => due <= world.now).sort((x, y) => x.due - y.due);
+    const overdue = all.filter(({ due }) => due <= world.now).sort((x, y) => x.due - y.due);
     for (const event of overdue) {
       world.queue.take(event.handle, world.now);
       const handle = this.reschedule(world.now);

@@ -1,5 +1,4 @@
 /** Keeps a stream in order when a pause or a clog releases its segments. */
-import { hasChange } from '../base/behaviour.ts';
 import type { EventHandle, EventQueue } from '../kernel/event-queue.ts';
 import { EventKind } from './event-kind.ts';
 import type { Link } from './link.ts';
@@ -16,8 +15,7 @@ interface Segment {
  * instant of the release would otherwise overtake them.
  */
 export function restoreSendOrder(receiver: Node, senders: readonly number[]): void {
-  const { queue, nodes, now, behaviour } = receiver.world;
-  if (!hasChange(behaviour, 'releasedSegmentOrder')) return;
+  const { queue, nodes, now } = receiver.world;
   const streams = new Map<number, { readonly link: Link; readonly due: Segment[] }>();
   for (const sender of senders) {
     const link = nodes[sender]?.links.get(receiver.index);

@@ -1,5 +1,4 @@
 /** The node lifecycle: boot, crash, restart, pause, resume, disk wipe and permanent loss. */
-import { hasChange } from '../base/behaviour.ts';
 import { guarded } from '../base/guarded.ts';
 import { instantText, NEVER } from '../base/time.ts';
 import { giveUpStreamsOf, hangUp } from './broken-connection.ts';
@@ -76,7 +75,7 @@ export type CrashSign = 'silence' | 'reset';
 /** Crashes a node, which loses all volatile state. Returns false if it was already down. */
 export function crash(world: World, node: Node, by?: Effect, sign: CrashSign = 'silence'): boolean {
   if (node.status === 'gone') return false;
-  if (sign === 'silence' && hasChange(world.behaviour, 'silentCrashes')) node.silence ??= new Silence();
+  if (sign === 'silence') node.silence ??= new Silence();
   if (node.status !== 'crashed') {
     node.hasExited = false;
     reportPowerLoss(world, node, endProcess(world, node, 'machine'), by);

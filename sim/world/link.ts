@@ -11,7 +11,6 @@
  * - *delay* (slow, jitter): new messages take longer. Messages in flight are unaffected.
  * - *loss, duplicate, reorder, bandwidth*: only new messages are affected.
  */
-import { hasChange } from '../base/behaviour.ts';
 import type { Micros } from '../base/time.ts';
 import type { Sampler } from '../random/sampler.ts';
 import { KeyedRandom } from '../random/keyed-random.ts';
@@ -175,8 +174,7 @@ export class Link {
    * the retransmission must wait for it. Otherwise it would be delivered first.
    */
   hasLaterSegmentInFlight(): boolean {
-    const { now, behaviour } = this.from.world;
-    if (!hasChange(behaviour, 'backlogWaitsForSegments')) return false;
+    const { now } = this.from.world;
     return this.lastDelivery >= now && this.lastIndex > (this.backlog[0] as Envelope).index;
   }
 

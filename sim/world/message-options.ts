@@ -1,4 +1,5 @@
 /** The options of the messages and calls that an actor sends. */
+import { rejectUnknownFields } from '../base/known-fields.ts';
 import type { Duration } from '../base/time.ts';
 import type { RetryPolicy } from './retry.ts';
 
@@ -18,8 +19,6 @@ export interface CallOptions extends SendOptions {
    * @defaultValue `'30s'`
    */
   readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
   /**
    * The policy for retrying failed attempts.
    * @defaultValue No retries.
@@ -32,4 +31,19 @@ export interface CallOptions extends SendOptions {
   readonly replySizeBytes?: number;
   /** @internal The time within which a call without `retry` must open its connection (connecting-call.ts). */
   readonly connectTimeout?: number;
+}
+
+const CALL_OPTIONS = ['timeout', 'retry', 'sizeBytes', 'replySizeBytes'];
+
+/**
+ * Returns the options of a call, for which a duration is its timeout. This runs for every call, so it copies nothing.
+ * @throws ConfigError if an option is unknown.
+ */
+export function callOptionsOf(options: CallOptions | Duration): CallOptions {
+  if (typeof options !== 'object') return { timeout: options };
+  for (const field in options) {
+    if (CALL_OPTIONS.includes(field) || field === 'connectTimeout') continue;
+    rejectUnknownFields({ [field]: Reflect.get(options, field) }, CALL_OPTIONS, 'ctx.call');
+  }
+  return options;
 }

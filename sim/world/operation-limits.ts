@@ -193,7 +193,7 @@ function stateDigestOf(node: Node): string {
   const { guards } = node.world;
   const { isObserving } = guards;
   guards.isObserving = true;
-  new StateDigest(digest).foldPlainFields(node.state ?? {}, true);
+  new StateDigest(digest).foldPlainFields(node.state ?? {});
   guards.isObserving = isObserving;
   return digest.hex();
 }

@@ -5,7 +5,6 @@
  * arrived. Other runtimes read first, or do both in different threads. The seed therefore chooses for each pause between
  * the order of arrival and timers first.
  */
-import { hasChange } from '../base/behaviour.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Effect } from './effect.ts';
 import { EventKind } from './event-kind.ts';
@@ -21,7 +20,6 @@ const isTimer = ({ kind, a }: HeldEvent): boolean => isLocalTimer(kind, a);
  */
 export function orderHeldEvents(node: Node, pause: Effect | undefined): boolean {
   const { held, world } = node;
-  if (!hasChange(world.behaviour, 'timersFirstAfterPause')) return false;
   const overtaken = held.slice(0, held.findLastIndex(isTimer) + 1).filter((event) => !isTimer(event));
   // A choice without an effect would double the orders of an exhaustive search.
   if (overtaken.length === 0) return false;

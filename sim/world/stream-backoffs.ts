@@ -3,7 +3,6 @@
  * that wait is part of the fault, and liveness deadlines count from its end. So is the wait for a segment that a
  * fault has delayed, which blocks all later ones.
  */
-import { hasChange } from '../base/behaviour.ts';
 import type { Micros } from '../base/time.ts';
 import type { Link } from './link.ts';
 import type { Envelope, Network } from './network.ts';
@@ -95,9 +94,8 @@ export class StreamBackoffs {
     );
   }
 
-  /** Returns false for a link's own packet loss, for a link that is still cut, and in the repros of earlier releases. */
+  /** Returns false for a link's own packet loss, and for a link that is still cut. */
   private outlastsFault({ link, version }: Wait): boolean {
-    if (!hasChange(link.from.world.behaviour, 'streamBackoff')) return false;
     this.network.refresh(link);
     return link.version !== version && link.drops.length === 0;
   }

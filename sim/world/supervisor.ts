@@ -3,7 +3,7 @@
  * therefore keep a node down for much longer. The backoff resets once the process has run for a while.
  */
 import { ConfigError } from '../base/errors.ts';
-import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
 import { parseDuration, parsePeriod, type Duration, type Micros } from '../base/time.ts';
 
 /** The restart backoff of a process supervisor. */
@@ -28,8 +28,6 @@ export interface SupervisorOptions {
    * @defaultValue `'5m'`
    */
   readonly max?: Duration;
-  /** @deprecated Use `max`. */
-  readonly most?: Duration;
   /**
    * The uptime after which the delay is reset to `first`.
    * @defaultValue `'10m'`
@@ -42,7 +40,6 @@ const SUPERVISOR: OptionFields<SupervisorOptions> = {
   immediate: true,
   factor: true,
   max: true,
-  most: renamedTo('max'),
   forgetAfter: true,
 };
 

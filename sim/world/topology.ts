@@ -5,7 +5,6 @@
  * those for the specific pair. The default latencies are typical of current data centres: a median of 250 µs within a
  * zone, 800 µs between zones and 40 ms between regions, each log-normal with a light tail.
  */
-import { hasChange, type Behaviour } from '../base/behaviour.ts';
 import { ConfigError } from '../base/errors.ts';
 import { numberWithin } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -171,7 +170,6 @@ export class Topology {
   hasStreams = false;
   /** Whether any link has `resetOnCrash`. */
   hasResets = false;
-  private readonly behaviour: Behaviour;
   private options: NetworkOptions = {};
   /** The `regions` of each call of `set`. */
   private readonly regions: NonNullable<NetworkOptions['regions']>[] = [];
@@ -179,19 +177,12 @@ export class Topology {
   private pairs = new Map<string, LinkOptions>();
   private readonly places = new Map<string, number>();
 
-  constructor(behaviour: Behaviour) {
-    this.behaviour = behaviour;
-  }
-
   set(options: NetworkOptions): void {
     checkNetwork(options);
     const earlier = this.options;
-    this.options = { ...earlier, ...options };
-    if (hasChange(this.behaviour, 'mergedNetworkOptions')) {
-      const betweenZones = { ...earlier.betweenZones, ...options.betweenZones };
-      const betweenRegions = { ...earlier.betweenRegions, ...options.betweenRegions };
-      this.options = { ...this.options, betweenZones, betweenRegions };
-    }
+    const betweenZones = { ...earlier.betweenZones, ...options.betweenZones };
+    const betweenRegions = { ...earlier.betweenRegions, ...options.betweenRegions };
+    this.options = { ...earlier, ...options, betweenZones, betweenRegions };
     if (options.regions !== undefined) this.regions.push([...options.regions]);
     for (const pair of options.pairs ?? []) {
       const key = `${pair.from.index}>${pair.to.index}`;
@@ -253,10 +244,10 @@ export class Topology {
   }
 
   /** Merges the overrides for two different regions. Each call contributes its first entry for them. */
-  private betweenNamed(from: string, to: string): LinkOptions | undefined {
+  private betweenNamed(from: string, to: string): LinkOptions {
     const entries = this.regions.flatMap(
       (list) => list.find(({ between: [x, y] }) => (x === from && y === to) || (y === from && x === to)) ?? [],
     );
-    return !hasChange(this.behaviour, 'mergedNetworkOptions') ? entries[0] : Object.assign({}, ...entries);
+    return Object.assign({}, ...entries);
   }
 }

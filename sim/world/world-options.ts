@@ -1,12 +1,11 @@
 /** The options of a world. */
-import type { LegacyOptions } from '../base/behaviour.ts';
 import type { Trace } from '../trace/trace.ts';
 import type { OperationLimits } from './operation-limits.ts';
 import type { TrafficOptions } from './traffic.ts';
 import type { ExperimentTask } from './experiment.ts';
 import type { RequestSequence } from './request-sequence.ts';
 
-export interface WorldOptions extends LegacyOptions {
+export interface WorldOptions {
   /** The seed from which all randomness derives. */
   readonly seed: string;
   /**

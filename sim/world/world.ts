@@ -5,7 +5,6 @@
  * network functions. Actors never see it, and get a Context instead.
  */
 import { conditionsOf, type RunConditions } from '../base/run-seed.ts';
-import { behaviourOf, type Behaviour } from '../base/behaviour.ts';
 import { FirstValues } from '../base/collections.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import { instantText, NEVER, type Micros } from '../base/time.ts';
@@ -123,7 +122,6 @@ export class World {
   readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
   /** The random values that belong to a request rather than to one of its attempts. */
   readonly samples = new FirstValues<number>();
-  readonly behaviour: Behaviour;
   /** @internal See `WorldOptions.sequences`. A search sets it before the scenario is built. */
   sequences: WorldOptions['sequences'];
   /** @internal See `WorldOptions.experiment`. */
@@ -147,8 +145,7 @@ export class World {
 
   constructor(options: WorldOptions) {
     this.seed = options.seed;
-    this.behaviour = behaviourOf(options);
-    this.topology = new Topology(this.behaviour);
+    this.topology = new Topology();
     this.sequences = options.sequences;
     this.experiment = options.experiment;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });

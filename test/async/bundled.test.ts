@@ -15,7 +15,7 @@ const DIGESTS = {
 describe.each(asyncGroups.flat())('$name', (scenario) => {
   test.each([false, true])('has the expected outcome and its digest, with recording %s', async (record) => {
     const result = await inOwnTurn(() => run(scenario, { seed: scenario.seed, record }));
-    expect(result).toMatchObject({ expectation: { met: true }, warnings: [], digest: DIGESTS[scenario.name] });
+    expect(result).toMatchObject({ expectation: { met: true }, diagnostics: [], digest: DIGESTS[scenario.name] });
     expect(result.faults.filter(({ effects }) => effects === 0)).toEqual([]);
   });
 });

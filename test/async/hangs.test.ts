@@ -64,7 +64,7 @@ describe('an operation that never ends', () => {
   test('leaves the run as it is', async () => {
     const checked = await play(busy(client(forever)));
     const unchecked = await play(busy(client(forever)), { options: { defaultChecks: false } });
-    expect({ ...checked, warnings: [], diagnostics: [] }).toEqual(unchecked);
+    expect({ ...checked, diagnostics: [] }).toEqual(unchecked);
   });
 
   test.each([

@@ -20,26 +20,14 @@ const READERS_OF_DATA = [
   ...[
     'advanceWatermark',
     'appliedIndex',
-    'awaitedFrom',
-    'checkIdOf',
     'clientNodeOf',
     'coordinatorView',
     'decodeSamples',
     'dynamoEntries',
-    'evaluated',
     'mayContain',
   ],
-  ...[
-    'neverFired',
-    'objectiveText',
-    'owedSince',
-    'participantView',
-    'post',
-    'replicaLogView',
-    'singleBlows',
-    'snowflakeId',
-  ],
-  ...['sumOfBalances', 'upcasting', 'valueIn', 'variationOf', 'windowResults', 'windowsAt', 'withPending'],
+  ...['neverFired', 'objectiveText', 'participantView', 'replicaLogView', 'snowflakeId'],
+  ...['sumOfBalances', 'upcasting', 'valueIn', 'windowResults', 'windowsAt', 'withPending'],
 ];
 
 /** Valid required fields, because a missing field is reported before an unknown one. */

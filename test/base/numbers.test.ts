@@ -39,9 +39,7 @@ test('a fraction must be a number from 0 to 1, not a numeric string', () => {
   expect(() => checkFraction('0.5' as unknown as number, 'x')).toThrow('x: got "0.5", expected a fraction from 0 to 1');
 });
 
-test('the deprecated names least and most still set the bounds', () => {
-  expect(wholeNumber(0, 'n', { least: 0 })).toBe(0);
-  expect(() => wholeNumber(10, 'n', { least: 2, most: 9 })).toThrow('from 2 to 9');
-  expect(() => numberWithin(-1, 'x', { least: 0, most: 1 })).toThrow('from 0 to 1');
-  expect(() => numberWithin(2, 'x', { least: 0, most: 1 })).toThrow('from 0 to 1');
+test('an unknown bound is an error', () => {
+  expect(() => wholeNumber(1, 'n', { least: 0 })).toThrow(/least/);
+  expect(() => numberWithin(1, 'x', { most: 1 })).toThrow(/most/);
 });

@@ -38,6 +38,7 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
   const guards = { droppedCallback: () => when('dropped', { subject: 'a promise', message: '' }) };
   const world = {
     guards,
+    queue: { isClosed: false },
     nodes: [{ id: 'api', actor: { spec } }],
     network: { dead: { usesWeb: when('web', true), afterCrashes: [], dueAt: () => when('probing', s(60)) ?? 0 } },
     conditions: { extension: when('extended', { by: s(5) }) },
@@ -62,17 +63,23 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
     recovery,
     requests: { count: 1, ok: when('idle', 0) ?? 1, lastOpen: when('unloaded', 0) ?? END },
     events: 1,
-    runLonger: (_, [check, isServing]) =>
-      (isServing && { verdicts: [verdictOf(check, 'violated'), verdictOf(isServing, 'held')] }) ??
-      when('recovers', { verdicts: [{ ...verdictOf(check, 'held'), measured: { value: s(9) } }] }),
-    runUntil: (reached) =>
-      when('recovers', { verdicts: declared.map((check) => verdictOf(check, 'held')), engine: { reached } }),
+    allowsReruns: true,
     isBaseline: conditions.includes('baseline'),
     firstFaultAt: view.firstFaultAt,
     lateFaults: when('late', ['f1']) ?? [],
     missedSteps: when('missed', [verdictOf({ name: 'fault f2 starts' }, 'undecided')]),
     assertions: [verdictOf({ name: 'assertion' }, 'held')],
-    rerun: () => declared.map((check) => verdictOf(check, check.longer ?? s(35))),
+    rerun({ until, checks, params }) {
+      if (params) return { verdicts: declared.map((check) => verdictOf(check, check.longer ?? s(35))) };
+      if (checks === undefined)
+        return when('recovers', {
+          verdicts: declared.map((one) => verdictOf(one, 'held')),
+          engine: { reached: until },
+        });
+      const [check, isServing] = checks();
+      if (isServing) return { verdicts: [verdictOf(check, 'violated'), verdictOf(isServing, 'held')] };
+      return check && when('recovers', { verdicts: [{ ...verdictOf(check, 'held'), measured: { value: s(9) } }] });
+    },
   };
   return [recovery.checks.map((check) => verdictOf(check, check.outcome ?? recovers)), facts];
 }

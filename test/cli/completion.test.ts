@@ -56,7 +56,6 @@ describe('completion offers', () => {
       ['--no-minimise', '--no-minimize'],
     ],
     [['search', 'split-brain', '--no-sh'], ['--no-shrink']],
-    [['sweep', 'split-brain', '--fig'], ['--figure']],
     [
       ['run', '--pages', ''],
       ['recorded', 'seed', 'quick'],

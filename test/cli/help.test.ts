@@ -1,7 +1,6 @@
-/** The help text, the generated command reference, and deprecated flag names. */
+/** The help text and the generated command reference. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { DEPRECATED_FLAGS, withCurrentFlags } from '../../cli/args/deprecated-flags.ts';
 import { optionsOf, positionalsOf } from '../../cli/args/known-options.ts';
 import { EXAMPLES } from '../../cli/commands/examples.ts';
 import { COMMANDS } from '../../cli/commands/registry.ts';
@@ -32,10 +31,8 @@ test.each(['', '--help', '-h', '--no-color help'])(
 describe.each(COMMANDS.map((command) => [command.name, command] as const))('orrery %s', (name, command) => {
   const options = optionsOf(command);
 
-  test('describes every option and argument, and uses no deprecated name', () => {
-    const wrong = [...options, ...positionalsOf(command)].filter(
-      (option) => !/^[A-Z]/.test(option.description) || DEPRECATED_FLAGS.has(option.name),
-    );
+  test('describes every option and argument', () => {
+    const wrong = [...options, ...positionalsOf(command)].filter((option) => !/^[A-Z]/.test(option.description));
     expect(wrong).toEqual([]);
   });
 
@@ -56,33 +53,6 @@ describe.each(COMMANDS.map((command) => [command.name, command] as const))('orre
     for (const option of options.filter((one) => !global.includes(one.name)))
       expect(section).toContain(`| \`--${option.name}\``);
     expect(section).toContain(`orrery ${command.usage}`);
-  });
-});
-
-describe('a deprecated flag', () => {
-  test.each([
-    ['sweep canary -n 1 --seed 1', '--figure', '--metric', 'no-such-metric'],
-    ['run split-brain', '--limit', '--timeout', '0s'],
-    ['search split-brain', '--limit', '--timeout', '0s'],
-    ['journey', '--crowd', '--spike', '1'],
-  ])('of orrery %s: %s acts as %s @slow', async (command, old, current, value) => {
-    const expected = await attempt([...command.split(' '), current, value]);
-    expect(expected).toMatchObject({ code: 2, err: expect.stringContaining(value) });
-    expect(await attempt([...command.split(' '), old, value])).toEqual(expected);
-    expect(await attempt([...command.split(' '), `${old}=${value}`])).toEqual(expected);
-  });
-
-  test('is replaced only as a flag of a command that has the option', () => {
-    const argv = ['--limit', 'limit', '--seed=--limit', '--figure', '--limits', '--', '--limit'];
-    expect(withCurrentFlags(argv, ['timeout', 'seed'])).toEqual(['--timeout', ...argv.slice(1)]);
-  });
-
-  test('counts as given in completion, which offers only current names', async () => {
-    const offered = async (...words: string[]): Promise<string> =>
-      (await attempt(['--get-yargs-completions', 'orrery', 'run', ...words, '--'])).out.join('\n');
-    expect(await offered()).toContain('--timeout');
-    expect(await offered()).not.toContain('--limit');
-    expect(await offered('--limit', '1s')).not.toContain('--timeout');
   });
 });
 

@@ -33,12 +33,11 @@ test('a topic is listed in full @slow', () => {
   expect(list('replication').stdout.match(/^\S+/gm)).toEqual(expect.arrayContaining(names));
 });
 
-test('--json has only the matches, best first, with their labels, links and old names', () => {
+test('--json has only the matches, best first, with their labels and links', () => {
   const { scenarios } = JSON.parse(list('--json', 'Cardinality', 'explosion', 'dropped').stdout);
   expect(scenarios).toEqual([
     expect.objectContaining({
       name: 'cardinality-explosion-label-dropped',
-      aliases: ['endless-label-dropped'],
       title: 'High-cardinality label dropped',
       explanation: expect.any(String),
       fixedBy: [],

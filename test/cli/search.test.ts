@@ -72,10 +72,10 @@ const adder = (to: NodeRef<Cell>, begin: number, atOnce: boolean) =>
       void ctx.spawn(
         (function* () {
           yield* ctx.sleep(begin);
-          if (atOnce) yield* ctx.call(to, 'add', {}, { deadline: s(5) });
+          if (atOnce) yield* ctx.call(to, 'add', {}, { timeout: s(5) });
           else {
-            const { value } = yield* ctx.call(to, 'get', {}, { deadline: s(5) });
-            yield* ctx.call(to, 'set', { value: value + 1 }, { deadline: s(5) });
+            const { value } = yield* ctx.call(to, 'get', {}, { timeout: s(5) });
+            yield* ctx.call(to, 'set', { value: value + 1 }, { timeout: s(5) });
           }
           ctx.update((state) => { state.done = true; });
         })(),

@@ -8,8 +8,8 @@ const cwd = fileURLToPath(new URL('addons', import.meta.url));
 const real = (...args) => execFileSync(process.execPath, args, { cwd, encoding: 'utf8' }).trimEnd().split('\n');
 
 async function simulated(main, ...args) {
-  const { lines, warnings } = await simulate(cwd, { app: { main, args } });
-  expect(warnings).toContainEqual(expect.stringContaining('substitute'));
+  const { lines, diagnostics } = await simulate(cwd, { app: { main, args } });
+  expect(diagnostics).toContainEqual(expect.objectContaining({ code: 'substitute' }));
   return lines();
 }
 

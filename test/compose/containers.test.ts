@@ -222,7 +222,10 @@ test('a server refuses connections while it starts, which only a program without
   const result = await run(planned);
   for (const name of ['guessed', 'restarted', 'retries', 'waits']) expect(result.lines(name).at(-1)).toBe('connected');
   expect(undecided(result)).toEqual(['once starts']);
-  expect(result.warnings.map((text) => text.split(' ')[0])).toEqual(['once', 'guessed']);
+  expect(result.diagnostics).toMatchObject([
+    { code: 'early-start', subject: 'once' },
+    { code: 'early-start', subject: 'guessed' },
+  ]);
 }, 30_000);
 
 test('a program waits for a database only if its files say so', () => {
@@ -283,12 +286,12 @@ test('the stop signal reaches a program only through process 1, and SIGKILL foll
 test('the name of a container resolves unless its process has stopped', async () => {
   const lookups = `setInterval(() => require('dns').lookup('prices', (error) => console.log(error?.code ?? 'found')), 1000)`;
   const faults = [kill({ node: 'prices', at: '1.5s', for: '1s' }), crash({ node: 'prices', at: '3.5s' })];
-  const { lines, warnings = [] } = await run(plan({ api: { run: lookups }, prices: { run: IDLE } }), {
+  const { lines, diagnostics } = await run(plan({ api: { run: lookups }, prices: { run: IDLE } }), {
     faults,
     duration: '4.5s',
   });
   expect(lines('api')).toEqual(['found', 'ENOTFOUND', 'found', 'found']);
-  expect(warnings).toEqual([]);
+  expect(diagnostics).toEqual([]);
 }, 30_000);
 
 test.each([

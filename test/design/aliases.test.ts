@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { parse, stringify } from 'yaml';
 import { ConfigError, parseRepro, readParams, replay, reproOf, run } from '../../sim/index.ts';
 import type { Field } from '../../design/core/field.ts';
-import { aliasesOf, findTerm, plainName, type Term } from '../../design/core/terms.ts';
+import { findTerm, plainName, type Term } from '../../design/core/terms.ts';
 import { CALL_OPTIONS } from '../../design/framework/calls.ts';
 import { designSchema, parseDesign, scenarioOf } from '../../design/index.ts';
 import { CHECK_TYPES } from '../../design/language/check-types.ts';
@@ -15,7 +15,8 @@ import { oneIn } from '../support/one-in.ts';
 
 type Data = Record<string, unknown>;
 
-const spellingsOf = (term: Term): readonly string[] => [term.name, ...aliasesOf(term)];
+/** The stored key of a renamed term is its old spelling, which the migration must know. */
+const spellingsOf = (term: Term): readonly string[] => [...new Set([term.name, term.key, ...term.synonyms])];
 
 const FIELD_TABLES: readonly (readonly Field[])[] = [
   CALL_OPTIONS,
@@ -228,10 +229,10 @@ describe('an error', () => {
   });
 
   test.each([
-    [site('copys: 2'), 'instances'],
-    [site('wrok: 2ms'), 'service time'],
+    [site('replicsa: 2'), 'instances'],
+    [site('procesing time: 2ms'), 'service time'],
     [site().replace('type: server', 'type: postgress'), 'sql database'],
-    [`${site()}promisses: none`, 'checks'],
+    [`${site()}slso: none`, 'checks'],
     [`${site()}faults: [{ rebot: api, at: 1s }]`, 'restart'],
   ])('suggests the preferred name (%#)', (source, name) => {
     expect(parseDesign(source, 'x').problems.map(({ message }) => message)).toEqual([
@@ -252,7 +253,7 @@ test('the JSON Schema offers preferred names, and accepts the other spellings by
     const { properties = {}, patternProperties = {} } = schema.definitions.component.anyOf[i]!;
     expect(Object.keys(properties)).toEqual(['type', 'calls', ...fieldsOfType(type).map(({ name }) => name)]);
     for (const term of [TYPE, ...fieldsOfType(type)])
-      for (const alias of aliasesOf(term)) {
+      for (const alias of term.synonyms) {
         const matches = Object.entries(patternProperties).filter(([pattern]) => new RegExp(pattern).test(alias));
         expect(matches.map(([, value]) => value)).toEqual([properties[term.name]]);
       }

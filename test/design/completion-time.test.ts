@@ -14,7 +14,7 @@ const runOf = (parts, promises, faults = []) => runLines({ parts: [USERS, ...par
 const statusOf = (parts, target, faults) => runOf(parts, [`completion time: ${target}`], faults).status;
 const completionOf = (result, name = 'front') =>
   summariseRun(result).components.find((one) => one.name === name).completion;
-const warned = ({ diagnostics = [] }) =>
+const warned = ({ diagnostics }) =>
   diagnostics.filter(({ code }) => code === 'late-completion').map(({ subject }) => subject);
 const KILL = ['kill: crew, at: 2s, for: 100ms'];
 

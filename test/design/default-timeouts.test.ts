@@ -9,7 +9,7 @@ import { runDesign, scenarioFrom, statuses, statusesOf, successRate } from '../s
 const fixture = (name) => readFileSync(`test/fixtures/designs/${name}.yaml`, 'utf8');
 
 /** Returns the parameters that the warnings about optimistic defaults print. */
-const namedParams = ({ diagnostics = [] }) =>
+const namedParams = ({ diagnostics }) =>
   Object.fromEntries(
     diagnostics
       .filter(({ code }) => code === 'optimistic-default')
@@ -149,7 +149,7 @@ describe('the timeout of a cache', () => {
 });
 
 describe('synchronous replicas of a product', () => {
-  const codesOf = ({ diagnostics = [] }) => diagnostics.map(({ code }) => code);
+  const codesOf = ({ diagnostics }) => diagnostics.map(({ code }) => code);
 
   test.each(['mysql', 'mariadb'])('`sync` of %s is `semi-sync`, with a warning @slow', (product) => {
     const text = fixture('mysql-sync').replace('mysql', product);

@@ -39,8 +39,10 @@ describe('priorities', () => {
   });
 
   test('`codel` beside a numeric limit causes a warning', () => {
-    const { warnings } = runLines(shop('load shedding: 40, queue discipline: codel'));
-    expect(warnings).toContainEqual(expect.stringContaining('api.load shedding'));
+    const { diagnostics } = runLines(shop('load shedding: 40, queue discipline: codel'));
+    expect(diagnostics).toContainEqual(
+      expect.objectContaining({ code: 'ineffective-setting', subject: 'components.api.load shedding' }),
+    );
   });
 
   test.each([
@@ -48,7 +50,7 @@ describe('priorities', () => {
     ['it equals the default of the other clients', shop('load shedding: yes', 'api', ''), 1],
     ['it takes effect', shop('load shedding: yes'), 0],
   ])('the warnings about a priority if %s', (_, design, count) => {
-    expect(runLines(design).warnings.filter((text) => text.includes('.priority'))).toHaveLength(count);
+    expect(runLines(design).diagnostics.filter(({ subject }) => subject.endsWith('.priority'))).toHaveLength(count);
   });
 });
 
@@ -96,12 +98,12 @@ describe('events that come too late', () => {
 
   test('a parameter can shorten the run, but cannot move a release out of it', () => {
     const runWith = (params: Record<string, string>) => run(scenarioOf(designOf(site({}))), { seed: '1', params });
-    expect(runWith({ duration: '2s' }).warnings).toEqual([
-      expect.stringContaining('components.users'),
-      expect.stringContaining('next.at'),
+    expect(runWith({ duration: '2s' }).diagnostics).toMatchObject([
+      { code: 'ineffective-setting', subject: 'components.users' },
+      { code: 'ineffective-setting', subject: 'components.next.at' },
     ]);
     expect(() => runWith({ 'next.at': '6s' })).toThrow('next.at');
-    expect(runWith({ 'next.at': '6s', duration: '9s' }).warnings).toEqual([]);
+    expect(runWith({ 'next.at': '6s', duration: '9s' }).diagnostics).toEqual([]);
     expect(runWith({ 'next.at': 'never' }).status).toBe('held');
   });
 
@@ -111,6 +113,8 @@ describe('events that come too late', () => {
     [{ rate: '[5/s, 90/s from 4s]' }, 'users.rate'],
     [{ limit: '[9/s, 1/s from 7s]' }, 'gate.rate'],
   ])('%j causes a warning', (fields, path) => {
-    expect(runLines(site(fields)).warnings).toEqual([expect.stringContaining(path)]);
+    expect(runLines(site(fields)).diagnostics).toMatchObject([
+      { code: 'ineffective-setting', subject: `components.${path}` },
+    ]);
   });
 });

@@ -71,8 +71,8 @@ describe('components that publish events', () => {
     ],
     [
       'a misspelt type',
-      ['a: { type: webhook, calls: b }', 'b: { type: webhook receiver }'],
-      'components.a.type: unknown component type "webhook"; did you mean webhook sender?',
+      ['a: { type: webhook sendr, calls: b }', 'b: { type: webhook receiver }'],
+      'components.a.type: unknown component type "webhook sendr"; did you mean webhook sender?',
     ],
   ])('%s is reported', (_what, parts, message) => {
     expect(problemsOf(parts).join('\n')).toContain(message);

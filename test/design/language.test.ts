@@ -23,15 +23,15 @@ describe('a YAML design', () => {
     const source = `question: x
 components:
   a: { type: clients, rate: 5, calls: b }
-  b: { type: server, copys: 3, cals: a }
+  b: { type: server, instance: 3, cals: a }
   c: { type: cash }
 faults:
   - { crsh: b, at: 1s, for: 2s }
 `;
     expect(problemsIn(source)).toEqual([
       expect.stringContaining('3:29 components.a.rate: expected a rate such as 250/s'),
-      '4:22 components.b.copys: unknown field "copys"; did you mean instances?',
-      '4:32 components.b.cals: unknown field "cals"; did you mean calls?',
+      '4:22 components.b.instance: unknown field "instance"; did you mean instances?',
+      '4:35 components.b.cals: unknown field "cals"; did you mean calls?',
       expect.stringContaining('5:14 components.c.type: unknown component type "cash"; did you mean cache?'),
       expect.stringContaining('7:5 faults.0: unknown fault type "crsh"; did you mean crash?'),
     ]);
@@ -41,7 +41,7 @@ faults:
     const source = `question: x
 components:
   a: { type: clients, rate: 5, calls: bb }
-  b: { type: server, copys: 3, calls: databse }
+  b: { type: server, instance: 3, calls: databse }
   database: { type: kv store }
 faults:
   - { crash: databse, at: 1s, for: 2s }
@@ -51,8 +51,8 @@ expect: { violated: [paymants] }
     expect(problemsIn(source)).toEqual([
       expect.stringContaining('3:29 components.a.rate: expected a rate such as 250/s'),
       '3:39 components.a.calls.bb: unknown component "bb"; did you mean b?',
-      '4:22 components.b.copys: unknown field "copys"; did you mean instances?',
-      '4:39 components.b.calls.databse: unknown component "databse"; did you mean database?',
+      '4:22 components.b.instance: unknown field "instance"; did you mean instances?',
+      '4:42 components.b.calls.databse: unknown component "databse"; did you mean database?',
       '7:7 faults.0.crash: unknown component "databse"; did you mean database?',
       '8:11 checks.payments: there is nothing to check; add a component of type payment service',
       '9:1 expect: "paymants" is not listed under `checks`; did you mean payments?',
@@ -62,7 +62,7 @@ expect: { violated: [paymants] }
   test.each([
     ['a call', 'a: { type: clients, rate: 5/s, cals: b }\n  b: { type: server, instances: 3 }'],
     ['the type of a callee', 'a: { type: clients, rate: 5/s, calls: b }\n  b: { type: sorver }'],
-    ['the number of instances', 'a: { type: clients, rate: 5/s, calls: b }\n  b: { type: server, copys: 3 }'],
+    ['the number of instances', 'a: { type: clients, rate: 5/s, calls: b }\n  b: { type: server, instance: 3 }'],
     ['a check', 'a: { type: clients, rate: 5/s, calls: b }\n  b: { type: server, instances: 3 }', 'latncy'],
   ])('reports an error in %s without follow-up errors', (_what, parts, latency = 'latency') => {
     const source = `question: x

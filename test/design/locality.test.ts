@@ -61,5 +61,7 @@ test.each(['type: server, instances: 2', 'type: postgres, replicas: 1, regions: 
 
 test('`prefer` warns if all instances are equally near', () => {
   const parts = [...CALLERS.clients('same region'), 'api: { type: server, instances: 2, region: west }'];
-  expect(runLines({ parts }).warnings).toContainEqual(expect.stringContaining('api.prefer'));
+  expect(runLines({ parts }).diagnostics).toContainEqual(
+    expect.objectContaining({ code: 'ineffective-setting', subject: expect.stringContaining('api.prefer') }),
+  );
 });

@@ -70,12 +70,15 @@ describe('a load balancer', () => {
     expect(statusesOf(runLines(lines))).toEqual(['violated']);
     const retried = runWith(lines, { 'front.retry-on': 'errors' });
     expect(statusesOf(retried)).toEqual(['held']);
-    expect(retried.warnings.join()).not.toContain('retry-on');
+    expect(retried.diagnostics.map(({ message }) => message).join()).not.toContain('retry-on');
   });
 
   test('that sets its retries also retries the errors of writes, with a warning', () => {
-    const { status, warnings } = runWith(proxied('load balancer', '0%'), { 'front.retries': '3' });
-    expect([status, warnings]).toEqual(['held', [expect.stringContaining('retry on: timeouts')]]);
+    const { status, diagnostics } = runWith(proxied('load balancer', '0%'), { 'front.retries': '3' });
+    expect([status, diagnostics]).toMatchObject([
+      'held',
+      [{ code: 'optimistic-default', message: expect.stringContaining('retry on: timeouts') }],
+    ]);
   });
 
   test('passes on the error of a bad version even if it retries on errors, and its caller can retry', () => {
@@ -95,7 +98,7 @@ describe('a load balancer', () => {
   });
 
   test('causes no warning if the check would hold without its retries', () => {
-    expect(runLines(proxied('load balancer', '100%', '50%')).warnings).toEqual([]);
+    expect(runLines(proxied('load balancer', '100%', '50%')).diagnostics).toEqual([]);
   });
 
   test('causes no warning by avoiding an instance that is starting', () => {
@@ -107,7 +110,7 @@ describe('a load balancer', () => {
     ];
     const result = runLines({ parts, promises: ['availability: 95%'] });
     expect(counterOf(result, 'front', 'retried')).toBeGreaterThan(10);
-    expect(result.warnings).toEqual([]);
+    expect(result.diagnostics).toEqual([]);
   });
 });
 
@@ -180,11 +183,14 @@ describe('a default that hides a failure', () => {
     const unset = runLines(lines);
     expect(statusesOf(unset)).toEqual(['held']);
     // Jobs that outlast their visibility timeout are repeated work, whether or not their effects are deduplicated.
-    const repeats = unset.diagnostics.flatMap(({ code, message }) => (code === 'repeated-work' ? message : []));
-    expect(unset.warnings).toEqual([...repeats, expect.stringContaining(`-p ${param}=${off}`)]);
+    const repeats = unset.diagnostics.filter(({ code }) => code === 'repeated-work');
+    expect(unset.diagnostics).toMatchObject([
+      ...repeats,
+      { code: 'optimistic-default', message: expect.stringContaining(`-p ${param}=${off}`) },
+    ]);
     expect(statusesOf(runWith(lines, { [param]: off }))).toEqual(['violated']);
     const chosen = runWith(lines, { [param]: on });
-    expect([chosen.digest, chosen.warnings]).toEqual([unset.digest, repeats]);
+    expect([chosen.digest, chosen.diagnostics]).toEqual([unset.digest, repeats]);
   });
 
   test('is found behind another one', () => {
@@ -193,14 +199,17 @@ describe('a default that hides a failure', () => {
       'crew: { type: workers, queue: sink, calls: post }',
       'post: { type: mailer }',
     );
-    expect(runLines(lines).warnings).toEqual([
-      expect.stringContaining('-p sink.deduplication=no -p post.deduplication=no'),
+    expect(runLines(lines).diagnostics).toMatchObject([
+      {
+        code: 'optimistic-default',
+        message: expect.stringContaining('-p sink.deduplication=no -p post.deduplication=no'),
+      },
     ]);
   });
 
   test('causes no warning if the design handles the duplicates itself', () => {
     const parts = ['sink: { type: queue }', ...INBOXLESS.map((one) => one.replace('inbox: no', 'inbox: yes'))];
-    expect(runLines(republished(...parts)).warnings).toEqual([]);
+    expect(runLines(republished(...parts)).diagnostics).toEqual([]);
   });
 
   test('is named to the user of a search, if a check depends on it', () => {
@@ -233,6 +242,8 @@ test('an early duplicate is found in a long run that drops its history @slow', (
     promises: ['effects: exactly once'],
     seconds: 30,
   };
-  const { warnings } = run(scenarioOf(designOf(lines)), { seed: '1', history: 'auto' });
-  expect(warnings).toEqual([expect.stringContaining('-p sink.deduplication=no')]);
+  const { diagnostics } = run(scenarioOf(designOf(lines)), { seed: '1', history: 'auto' });
+  expect(diagnostics).toMatchObject([
+    { code: 'optimistic-default', message: expect.stringContaining('-p sink.deduplication=no') },
+  ]);
 });

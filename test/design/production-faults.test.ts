@@ -19,7 +19,7 @@ function simulate(name, { edits = [], ...options } = {}) {
 }
 
 const statusOf = (name, ...edits) => simulate(name, { edits }).status;
-const warningsOf = ({ diagnostics = [] }) => diagnostics.map(({ code, cause }) => (cause ? `${code} ${cause}` : code));
+const warningsOf = ({ diagnostics }) => diagnostics.map(({ code, cause }) => (cause ? `${code} ${cause}` : code));
 const longestRequest = (result) =>
   Math.max(
     ...requestsBetween(result).map(
@@ -177,7 +177,7 @@ test.each([
 });
 
 test('a fault on a node that has left a ring gets a warning, if a load balancer lists it', () => {
-  const subjects = (...edits) => simulate('removed-ring-members', { edits }).diagnostics?.map(({ code }) => code) ?? [];
+  const subjects = (...edits) => simulate('removed-ring-members', { edits }).diagnostics.map(({ code }) => code);
   expect(subjects()).toEqual(['ineffective-setting']);
   expect(subjects(['ring.4, ring.5', 'ring.3'])).toEqual([]);
 });

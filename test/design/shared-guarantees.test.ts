@@ -6,7 +6,7 @@ import { keyOrder, replicaConvergence } from '../../design/checks/index.ts';
 import { sessionVerdict } from '../../design/checks/session-reads.ts';
 import { checkTexts } from '../../reports/summary/check-texts.ts';
 import * as sim from '../../sim/index.ts';
-import { spanOf } from '../../sim/run/run.ts';
+import { spanOf } from '../../sim/run/simulate.ts';
 import { bruteGuarantees } from '../check/session-oracle.ts';
 import { simulate, statusOf } from './textbook/yaml.ts';
 

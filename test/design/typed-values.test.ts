@@ -1,7 +1,7 @@
 /** Values and keys as people type them. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { aliasesOf, findTerm } from '../../design/core/terms.ts';
+import { findTerm } from '../../design/core/terms.ts';
 import { count, rateLimit } from '../../design/core/value-types.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { COMPONENT_TYPES, fieldsOfType } from '../../design/language/component-types.ts';
@@ -77,7 +77,7 @@ test('every form of an amount and a window has its value', () => {
 
 test('every type and field can be written in camel case', () => {
   for (const terms of [COMPONENT_TYPES, ...COMPONENT_TYPES.map(fieldsOfType)])
-    for (const spelling of terms.flatMap((one) => [one.name, ...aliasesOf(one)]))
+    for (const spelling of terms.flatMap((one) => [one.name, one.key, ...one.synonyms]))
       expect(
         findTerm(
           terms,
@@ -88,7 +88,7 @@ test('every type and field can be written in camel case', () => {
 
 const ambiguities = (fields, params = {}) =>
   scenarioOf(parsed(fields).design)
-    .diagnostics(params)
+    .warnings(params)
     .filter(({ code }) => code === 'ambiguous-value')
     .map(({ message }) => message);
 

@@ -41,10 +41,10 @@ describe('scaling in', () => {
   });
 
   test('without a grace period causes a warning only if that of Kubernetes would lose work', () => {
-    expect(scaled('latency: 40s', {}, ', max attempts: 1').warnings).toEqual([
-      expect.stringContaining('-p crew.grace-period=30s'),
+    expect(scaled('latency: 40s', {}, ', max attempts: 1').diagnostics).toMatchObject([
+      { code: 'optimistic-default', message: expect.stringContaining('-p crew.grace-period=30s') },
     ]);
-    expect(scaled('latency: 5s', {}, ', max attempts: 1').warnings).toEqual([]);
+    expect(scaled('latency: 5s', {}, ', max attempts: 1').diagnostics).toEqual([]);
   });
 });
 
@@ -111,7 +111,7 @@ describe('a job', () => {
     ['db', 'undecided'],
   ])('with the calls %s leaves `reads` %s', (calls, status) => {
     const result = runLines(reading(calls));
-    expect([statusesOf(result), result.warnings]).toEqual([[status], []]);
+    expect([statusesOf(result), result.diagnostics]).toEqual([[status], []]);
   });
 
   test('owes a store its write, but nothing for its read', () => {

@@ -18,7 +18,7 @@ import {
   run,
   scheduleJson,
   STEP_VERBS,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { pilotRun } from '../../sim/run/pilot.ts';
 import { anyFault } from './arbitraries.ts';
 

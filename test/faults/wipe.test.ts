@@ -35,7 +35,7 @@ function readAfter(fault: Fault): readonly string[] {
   const group = ['a', 'b', 'c'].map((id): NodeRef<Replica> => world.node(id, { actor: replica }));
   world.node('client', {
     actor: runner(function* (ctx, log) {
-      const options = { deadline: ms(50) };
+      const options = { timeout: ms(50) };
       yield* ctx.quorum(
         2,
         group.map((to) => ctx.call(to, 'put', { value: 'kept' }, options)),

@@ -1,11 +1,11 @@
 /** The names that fragments in the guides use without declaring them. Exports of Orrery need no entry. */
-import type { Check, Context, NodeRef, RunResult, RunView, Scenario, ScenarioSpec, World } from 'orrery';
+import type { Check, Context, NodeRef, RunResult, RunView, Scenario, ScenarioSpec, WorldBuilder } from 'orrery';
 import type { CacheServerRef, Workload } from 'orrery/models';
 import type { httpLoad, PostgresHandle } from 'orrery/programs';
 
 declare global {
   const ctx: Context;
-  const world: World;
+  const world: WorldBuilder;
   const view: RunView;
   const scenario: Scenario;
   const result: RunResult;

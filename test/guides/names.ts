@@ -14,7 +14,7 @@ const ENTRY_POINTS = {
   orrery: 'sim/index.ts',
 };
 
-/** The import path of every export that is not deprecated. */
+/** The import path of every export. */
 export const EXPORTS = new Map(
   Object.entries(ENTRY_POINTS).flatMap(([path, file]) => exportedNames(sourceFile(file)).map((name) => [name, path])),
 );
@@ -57,11 +57,9 @@ const textsIn = (folder: string, pattern: RegExp): string[] =>
 
 const wordsIn = (text: string): string[] => text.match(/[A-Za-z_$][\w$]*(?:-\w+)*/g) ?? [];
 
-/** Returns the fields, methods and string literals of a declaration file, except deprecated ones. */
+/** Returns the fields, methods and string literals of a declaration file. */
 function membersIn(declarations: string): string[] {
-  const code = declarations
-    .replace(/\/\*\*(?:(?!\*\/)[^])*@deprecated[^]*?\*\/\n.*/g, '')
-    .replace(/\/\*[^]*?\*\//g, '');
+  const code = declarations.replace(/\/\*[^]*?\*\//g, '');
   const members = code.matchAll(/(?:^|[{;]) *(?:(?:readonly|get|static) )*(\w+)\??[:(<]|['"]([\w-]+)['"]/gm);
   return [...members].map(([, member, literal]) => member ?? literal);
 }
@@ -84,7 +82,7 @@ const OTHER_WORDS = [
     'reports',
     'cli',
   ]
-    .flatMap((folder) => textsIn(folder, /(?<!deprecated)\.ts$/))
+    .flatMap((folder) => textsIn(folder, /\.ts$/))
     .map((source) => source.replace(/\/\*\*[^]*?\*\/|^ *\/\/.*/gm, '')),
   ...textsIn('examples', /\.(ya?ml|[jt]s|go|md)$/),
   ...readdirSync('examples', { recursive: true }).filter((path) => !path.includes('node_modules')),
@@ -92,7 +90,7 @@ const OTHER_WORDS = [
 
 /** The flags of each command, and under '' those of all commands. */
 const FLAGS = new Map<string, string[]>();
-const [COMMANDS] = read('docs/reference/commands.md').split('## Deprecated flags');
+const COMMANDS = read('docs/reference/commands.md');
 const flagsIn = (text: string): string[] => text.match(/(?<![\w-])--[a-z][\w-]*\w(?![\w*-])/g) ?? [];
 for (const [section, command] of COMMANDS.matchAll(/^## orrery (\S+)[^]*?(?=^## )/gm))
   FLAGS.set(command, flagsIn(section + COMMANDS.slice(COMMANDS.indexOf('## Global options'))));

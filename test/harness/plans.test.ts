@@ -128,7 +128,7 @@ function saved(files, given = {}, from = '.', { scenario = toyScenario, isForTes
   const folder = newFolder(Object.fromEntries(Object.entries(files).map(([name, one]) => [name, JSON.stringify(one)])));
   const notes = [];
   const args = { from: [join(folder, from)], out: folder, isForTest };
-  const all = readSavedRepros(args, scenario, given, (line) => notes.push(line));
+  const all = readSavedRepros(args, { scenario }, given, (line) => notes.push(line));
   return { names: all.map(({ path }) => path.slice(folder.length + 1)), repro: all[0].repro, notes };
 }
 

@@ -1,6 +1,6 @@
 /** Reports the CPU time of one virtual hour of a group, without recording and on one core. The budget is 20 s. */
 import { describe, expect, test } from '@jest/globals';
-import { s, World } from '../../sim/index.ts';
+import { s, World } from '../../sim/internal.ts';
 import {
   fixedTimeout,
   gossipMembership,

@@ -39,13 +39,13 @@ import { run, type RunResult } from 'orrery';
 import { linearizable } from 'orrery/check';
 import { raft } from 'orrery/models';
 import { raft as sameRaft, type RaftOptions } from 'orrery/models/raft';
-import { scenarios } from 'orrery/scenarios';
+import { bundledScenarios } from 'orrery/scenarios';
 import { entryText } from 'orrery/reports';
 import { seeds } from 'orrery/testing';
 import mine from './mine.ts';
 const result: RunResult = run(mine, { seed: 'a' });
 const options: Partial<RaftOptions> = {};
-export default [result.status, typeof linearizable, typeof options, raft === sameRaft, scenarios.length > 100, typeof entryText, typeof seeds].join(' ');
+export default [result.status, typeof linearizable, typeof options, raft === sameRaft, bundledScenarios.length > 100, typeof entryText, typeof seeds].join(' ');
 `;
 
 function project(name: string, ...dependencies: string[]): string {
@@ -90,7 +90,6 @@ test('the package contains the build and its sources in at most 11.5 MB, and the
       'CONTRIBUTING.md',
       'LICENSE',
       'README.md',
-      'compat',
       'design',
       'dist',
       'docs',

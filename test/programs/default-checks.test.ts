@@ -35,7 +35,10 @@ test.each([
   [{ defaultChecks: { crashes: false } }, [], 0],
 ])('a supervised crash with %j', async (options, kinds, warnings) => {
   const result = await run(REJECTS, { restart: '1s', ...options });
-  expect([kindsOf(result), result.warnings.filter((text) => text.includes('boom')).length]).toEqual([kinds, warnings]);
+  expect([kindsOf(result), result.diagnostics.filter(({ message }) => message.includes('boom')).length]).toEqual([
+    kinds,
+    warnings,
+  ]);
 });
 
 test.each(['yes', { leak: false }, { leaks: 'off' }, { within: 0 }])(

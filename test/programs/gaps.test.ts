@@ -82,8 +82,8 @@ test('a program that catches the rejection of an addon or a child process and th
     publishes: `${caught('j')} orrery.publish({ skipped: true });`,
     stops: caught('k') + SERVE + later('process.exit(0)'),
   };
-  const { verdicts, warnings } = await resultOf({ peer: SERVE, ...ending });
-  expect(warnings.filter((text) => text.includes('child process'))).toEqual([]);
+  const { verdicts, diagnostics } = await resultOf({ peer: SERVE, ...ending });
+  expect(diagnostics.filter(({ message }) => message.includes('child process'))).toEqual([]);
   expect([verdicts[0].status, gapsIn(verdicts).sort()]).toEqual(['undecided', Object.keys(ending).sort()]);
 });
 
@@ -98,10 +98,16 @@ test('a probe for an optional tool gets a warning, and hides neither a pass nor 
     client: `${caught('b')} orrery.operation({ f: 'read' }, () => void ${CALL});`,
     idle: `${caught('c')} setInterval(() => {}, 1000);`,
   };
-  const { verdicts, warnings } = await resultOf(working);
+  const { verdicts, diagnostics } = await resultOf(working);
   expect(verdicts).toMatchObject([{ status: 'held' }]);
   for (const name of Object.keys(working))
-    expect(warnings).toContainEqual(expect.stringMatching(`${name} .*child process`));
+    expect(diagnostics).toContainEqual(
+      expect.objectContaining({
+        code: 'unsupported-feature',
+        subject: name,
+        message: expect.stringContaining('child process'),
+      }),
+    );
   const failing = {
     peer: working.peer + later('process.exit(1)'),
     worker: caught('e') + later(CALL, 1200) + later('process.exit(1)'),

@@ -28,7 +28,7 @@ const bearer = (token) => ({ headers: { Authorization: `Bearer ${token}` } });
 const run = (setup) => simulate('test/programs/har', `setups.ts#${setup}`, { duration: '3s' });
 
 test("Playwright's recording of two services replays for many new users @slow", async () => {
-  const { sessions, operations, status, warnings } = await run('playwright');
+  const { sessions, operations, status, diagnostics } = await run('playwright');
   const writes = sessions[0].routes.filter(({ isWrite }) => isWrite);
   expect(writes.map(({ route }) => route)).toEqual([
     'POST /api/boards',
@@ -39,7 +39,10 @@ test("Playwright's recording of two services replays for many new users @slow", 
   ]);
   for (const { succeeded } of sessions[0].routes) expect(succeeded).toBeGreaterThan(5);
   expect(operations.filter(({ outcome }) => outcome === 'fail' || outcome === 'info')).toEqual([]);
-  expect([status, warnings]).toEqual(['held', expect.arrayContaining([expect.stringContaining('localhost:38103')])]);
+  expect(status).toBe('held');
+  expect(diagnostics).toContainEqual(
+    expect.objectContaining({ code: 'recording', message: expect.stringContaining('localhost:38103') }),
+  );
 }, 30_000);
 
 test('a sanitised recording finds its token, its scheme and its code in mail @slow', async () => {
@@ -324,7 +327,8 @@ test('a damaged file is read or rejected, and never causes another error @slow',
 }, 30_000);
 
 test('a recording without credentials gets a note only if the service asks for a login @slow', async () => {
-  const notesOf = async (setup) => (await run(setup)).warnings?.filter((text) => text.includes('session.har')) ?? [];
+  const notesOf = async (setup) =>
+    (await run(setup)).diagnostics.filter(({ message }) => message.includes('session.har'));
   expect(await notesOf('afterLogin')).toHaveLength(1);
   expect(await notesOf('anonymous')).toEqual([]);
 }, 30_000);

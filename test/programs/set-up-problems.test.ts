@@ -20,7 +20,7 @@ function run(code, others, options = {}) {
 const USERS = "users: httpLoad({ url: 'http://app/', rate: '2/s', okStatuses: [200, 404] })";
 const server = (host, status) => `require('dns').lookup('${host}', () => {});
   require('http').createServer((_, response) => response.writeHead(${status}).end()).listen(80);`;
-const about = (name, { warnings }) => warnings.filter((text) => text.includes(name));
+const about = (name, { diagnostics }) => diagnostics.filter(({ message }) => message.includes(name));
 
 test('an unknown host is a warning, and withholds the pass of a server that never succeeds', async () => {
   const working = await run(server('broker', 200), USERS);

@@ -32,7 +32,7 @@ test('a run is the same with a cold and a warm cache, even for async hooks @slow
 });
 
 test('the test vectors of crypt_blowfish and RFC 9106 hold, and each substitute is listed @slow', async () => {
-  const { lines, warnings } =
+  const { lines, diagnostics } =
     await run(`console.log(require('bcrypt').encrypt_sync('U*U', '$2a$05$CCCCCCCCCCCCCCCCCCCCC.'));
     const [password, salt, secret, data] = [32, 16, 8, 12].map((length, i) => Buffer.alloc(length, i + 1));
     require('argon2').hash({ password, salt, secret, data, m: 32, t: 3, p: 4, hashLength: 32, type: 2, version: 19 })
@@ -41,15 +41,18 @@ test('the test vectors of crypt_blowfish and RFC 9106 hold, and each substitute 
     '$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW',
     '0d640df58d78766c08c037a34a8b53c9d01ef0452d75b65eb52520e96b01e659',
   ]);
-  expect(warnings.filter((text) => text.includes('substitute')).map((text) => text.split(' ')[0])).toEqual([
+  expect(diagnostics.filter(({ code }) => code === 'substitute').map(({ message }) => message.split(' ')[0])).toEqual([
     'bcrypt',
     'argon2',
   ]);
 });
 
 test('the stand-in for css-inline keeps the content of a mail, and is listed', async () => {
-  const { lines, warnings } = await run(`console.log(require('@css-inline/css-inline').inline('<a>1</a>', {}));`);
-  expect([lines(), warnings.join()]).toEqual([['<a>1</a>'], expect.stringContaining('css-inline')]);
+  const { lines, diagnostics } = await run(`console.log(require('@css-inline/css-inline').inline('<a>1</a>', {}));`);
+  expect(lines()).toEqual(['<a>1</a>']);
+  expect(diagnostics).toContainEqual(
+    expect.objectContaining({ code: 'substitute', message: expect.stringContaining('css-inline') }),
+  );
 });
 
 test('salts repeat between seeds, but not within a run', async () => {
@@ -80,7 +83,7 @@ test('an alias wins over a substitute', async () => {
   const code = `console.log(require('bcrypt').isStub);`;
   const stubbed = await run(code, {}, { alias: { bcrypt: './stub.js' } });
   expect(stubbed.lines()).toEqual(['true']);
-  expect(stubbed.warnings.join()).not.toContain('substitute');
+  expect(stubbed.diagnostics.map(({ code }) => code)).not.toContain('substitute');
 });
 
 test('cached scrypt and PBKDF2 keys depend on every input, and a program cannot overwrite them', async () => {
@@ -125,10 +128,12 @@ test("with the pg adapter installed, Prisma gets its WebAssembly engine and the 
   const adapter = `exports.PrismaPg = class {
     constructor({ connectionString, max }, { schema }) { console.log(connectionString, max, schema); }
     async connect() { return { client: new (require('events'))() }; } };`;
-  const { lines, warnings } = await simulate(
+  const { lines, diagnostics } = await simulate(
     project({ ...PRISMA, 'node_modules/@prisma/adapter-pg/index.js': adapter }),
     PRISMA_APP,
   );
   expect(lines()).toEqual(['postgres://db/shop 2 sales', '[object WebAssembly.Module]']);
-  expect(warnings).toContainEqual(expect.stringContaining('@prisma/client'));
+  expect(diagnostics).toContainEqual(
+    expect.objectContaining({ code: 'substitute', message: expect.stringContaining('@prisma/client') }),
+  );
 });

@@ -8,7 +8,6 @@ import { KeyedRandom } from '../../sim/random/keyed-random.ts';
 import { compile } from '../../sim/random/sampler.ts';
 import { normalQuantile, normalShare } from '../../sim/random/standard-normal.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
-import { seedFor } from '../../sim/random/seed-key.ts';
 
 const N = 60_000;
 
@@ -188,12 +187,12 @@ describe.each(named)('%s', (name, law) => {
 describe('samplers', () => {
   test.each<[Distribution, number[]]>([
     [{ kind: 'constant', value: '5ms' }, [5000, 5000, 5000, 5000, 5000]],
-    [{ kind: 'uniform', min: '2ms', max: '10ms' }, [6813, 5251, 4378, 2313, 3538]],
-    [{ kind: 'exponential', mean: '1s' }, [500358, 1058485, 636889, 19935, 785108]],
-    [{ kind: 'logNormal', median: '1s', sigma: 1.5 }, [1471552, 700792, 449934, 71292, 271302]],
-    [{ kind: 'logNormal', mean: '1s', p99: '5s' }, [869655, 572465, 445945, 157873, 335314]],
-    [{ kind: 'pareto', scale: '1s', alpha: 1.2 }, [1517349, 2415898, 1700191, 1016751, 1923712]],
-    [{ kind: 'pareto', scale: '1s', alpha: 1.2, max: '1h' }, [2153063, 1544155, 1341647, 1033838, 1194700]],
+    [{ kind: 'uniform', min: '2ms', max: '10ms' }, [3021, 7262, 4368, 9703, 9038]],
+    [{ kind: 'exponential', mean: '1s' }, [285897, 2297526, 1622742, 1513827, 3285509]],
+    [{ kind: 'logNormal', median: '1s', sigma: 1.5 }, [181558, 1839745, 447507, 14564341, 5816629]],
+    [{ kind: 'logNormal', mean: '1s', p99: '5s' }, [267381, 986302, 444588, 3165638, 1887046]],
+    [{ kind: 'pareto', scale: '1s', alpha: 1.2 }, [1269023, 6784261, 3866250, 3530794, 15454865]],
+    [{ kind: 'pareto', scale: '1s', alpha: 1.2, max: '1h' }, [1120551, 2443676, 1339666, 15557842, 5841152]],
     [
       {
         kind: 'empirical',
@@ -203,7 +202,7 @@ describe('samplers', () => {
           [1, '9s'],
         ],
       },
-      [2625937, 812634, 594424, 78298, 384475],
+      [255349, 3524515, 591929, 8406840, 7076243],
     ],
     [
       {
@@ -213,17 +212,17 @@ describe('samplers', () => {
           { weight: 1, of: { kind: 'exponential', mean: '1s' } },
         ],
       },
-      [1058485, 1000000, 1000000, 1000000, 1000000],
+      [1000000, 1622742, 3285509, 1000000, 98564],
     ],
-    [{ kind: 'erlang', k: 3, mean: '1s' }, [731911, 320416, 1935862, 1293313, 369373]],
-    [{ kind: 'normal', mean: '1s', sd: '1s' }, [1425670, 1001273, 769143, 127960, 533401]],
+    [{ kind: 'erlang', k: 3, mean: '1s' }, [1402055, 1669282, 1294360, 2075737, 350981]],
+    [{ kind: 'normal', mean: '1s', sd: '1s' }, [375268, 1559462, 766441, 2863574, 2274976]],
     [
       { kind: 'shifted', by: '1s', of: { kind: 'uniform', min: 0, max: '1s' } },
-      [1601621, 1406317, 1297212, 1039149, 1192237],
+      [1127674, 1657782, 1295965, 1962927, 1879765],
     ],
   ])('%j keeps its golden values', (spec, golden) => {
     const sampler = compile(spec);
-    const stream = new RandomStream(seedFor('golden', 1), 'sampler');
+    const stream = new RandomStream('golden', 'sampler');
     expect(Array.from({ length: 5 }, () => sampler.sample(stream))).toEqual(golden);
   });
 

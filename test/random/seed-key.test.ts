@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import alea from 'seedrandom/lib/alea.js';
-import { generatorFor, keysFor, seedFor } from '../../sim/random/seed-key.ts';
+import { generatorFor, keysFor } from '../../sim/random/seed-key.ts';
 
 test('the keys are the first two values of the generator for that seed and name @slow', () => {
   fc.assert(
@@ -47,8 +47,6 @@ describe('similar names have independent random values', () => {
   });
 });
 
-test('version 1 streams match those of release 0.1.0', () => {
-  const draw = generatorFor(seedFor('7', 1), 'node/n1');
-  expect(draw()).toBe(alea('1:7/node/n1')());
-  expect(generatorFor(seedFor('7', 2), 'node/n1')()).not.toBe(alea('1:7/node/n1')());
+test('a generator is that of seedrandom for the seed and the name', () => {
+  expect(generatorFor('7', 'node/n1')()).toBe(alea('1:7/node/n1//')());
 });

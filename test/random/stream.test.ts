@@ -4,7 +4,6 @@ import { KeyedRandom } from '../../sim/random/keyed-random.ts';
 import { PairKeys } from '../../sim/random/pair-keys.ts';
 import type { RandomSource } from '../../sim/random/random-source.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
-import { seedFor } from '../../sim/random/seed-key.ts';
 
 const draws = (source: RandomSource, n: number): number[] => Array.from({ length: n }, () => source.next());
 
@@ -29,12 +28,12 @@ describe('a random stream', () => {
   });
 
   test('keeps its golden values', () => {
-    const stream = new RandomStream(seedFor('golden', 1), 'stream');
+    const stream = new RandomStream('golden', 'stream');
     expect(Array.from({ length: 5 }, () => stream.uint32())).toEqual([
-      2212560564, 876081761, 2509856642, 3460614905, 3277702686,
+      1452077607, 2807014255, 2305510787, 1671795006, 1541683439,
     ]);
-    expect(Array.from({ length: 8 }, () => stream.int(10))).toEqual([3, 3, 7, 0, 0, 8, 4, 0]);
-    expect(stream.shuffle([1, 2, 3, 4, 5, 6, 7])).toEqual([2, 7, 1, 3, 4, 6, 5]);
+    expect(Array.from({ length: 8 }, () => stream.int(10))).toEqual([4, 2, 5, 2, 8, 6, 8, 5]);
+    expect(stream.shuffle([1, 2, 3, 4, 5, 6, 7])).toEqual([7, 4, 6, 3, 1, 5, 2]);
   });
 
   test('distinguishes different splits of the same characters into seed and name', () => {
@@ -133,10 +132,10 @@ describe('keyed random values', () => {
   ] as const;
 
   test('keep their golden values', () => {
-    const keyed = new KeyedRandom(seedFor('golden', 1), 'net/a→b');
+    const keyed = new KeyedRandom('golden', 'net/a→b');
     const values = [0, 1, 2 ** 32, 2 ** 40 + 5].flatMap((index) => draws(keyed.at(index), 2).map((u) => u * 2 ** 32));
     expect(values).toEqual([
-      778213925, 1477109739, 677488571, 3212924745, 389324383, 3730022473, 1482761716, 2752546206,
+      2686405016, 219220187, 2196807238, 538110561, 759776384, 1601946640, 1444727780, 2570230011,
     ]);
   });
 
@@ -213,9 +212,9 @@ describe('keys of pairs', () => {
   };
 
   test('keep their golden values', () => {
-    const keys = named(seedFor('golden', 1), ['a', 'b']);
+    const keys = named('golden', ['a', 'b']);
     expect([keys.first(0, 1), keys.second(0, 1), keys.first(1, 0), keys.second(1, 0)]).toEqual([
-      -1304789063, -1721861363, 676855472, -2083330526,
+      -1358743704, 843732060, 789954919, 1125092442,
     ]);
   });
 

@@ -1,8 +1,7 @@
 /** YAML keys, enum values, check names and metric names of the releases since 0.2.0. */
 import { describe, expect, test } from '@jest/globals';
-import { readDocument, scenarioOf } from 'orrery/models/documents';
-import { figuresOf, run, type RunResult, type Scenario } from 'orrery';
-import { designSchema } from 'orrery/design';
+import { runMetrics, run, type RunResult, type Scenario } from 'orrery';
+import { designSchema, parseDesign, scenarioOf } from 'orrery/design';
 import { stringify } from 'yaml';
 import { SETTINGS } from '../../compose/settings/settings-schema.ts';
 import { composeSchema } from '../../scripts/compose-schema.mjs';
@@ -20,16 +19,22 @@ const names = released<{ checks: Record<string, string[]>; metrics: string[]; fi
 );
 
 function load(design: object): Scenario {
-  const reading = readDocument(stringify(design, { aliasDuplicateObjects: false }), 'released');
+  const reading = parseDesign(stringify(design, { aliasDuplicateObjects: false }), 'released');
   expect(reading.problems).toEqual([]);
   return scenarioOf(reading.design);
 }
 
+const withOneStepLess = (path: string): string[] =>
+  path.split('/').map((_, i, steps) => steps.toSpliced(i, 1).join('/'));
+
 /** Returns the released keys and enum values that a JSON Schema lacks, each with its path. */
 function lostNames(schema: unknown, list: Record<string, string[]>): string[] {
-  const current = schemaNames(schema);
+  const current = [...schemaNames(schema)];
+  // A list has the names below a field's old spelling under the path without that field.
+  const namesAt = (path: string): string[] =>
+    current.flatMap(([at, names]) => ([at, ...withOneStepLess(at)].includes(path) ? [...names] : []));
   return Object.entries(list).flatMap(([all, paths]) =>
-    paths.flatMap((path) => missing(all.split('|'), current.get(path) ?? []).map((name) => `${path}: ${name}`)),
+    paths.flatMap((path) => missing(all.split('|'), namesAt(path)).map((name) => `${path}: ${name}`)),
   );
 }
 
@@ -94,6 +99,6 @@ describe('results', () => {
 
   test('the metrics of sweep, compare and capacity keep their names', () => {
     const ofNodes = ['*/ok', 'users/ok', 'users/latency.p99', '*/latency.mean', 'web.1/cpu.busy.mean'];
-    expect(missing([...names.figures, ...ofNodes], figuresOf(resultOf('site')).keys())).toEqual([]);
+    expect(missing([...names.figures, ...ofNodes], runMetrics(resultOf('site')).keys())).toEqual([]);
   });
 });

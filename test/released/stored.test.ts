@@ -1,9 +1,13 @@
-/** Files that releases wrote are read, and keep their results. */
-import { cpSync, mkdtempSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** Files that releases wrote open whole. A repro need not replay exactly, but never passes silently. */
+import { cpSync, globSync, mkdtempSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
+import { loadFile } from '../../cli/load/load-scenario.ts';
+import { parseDesign } from '../../design/index.ts';
+import { jsonReport, junitReport, markdownReport, runWarnings } from '../../reports/index.ts';
 import { decodeShareLink } from '../../reports/workbench/share.ts';
-import { attempt } from '../support/attempt-command.ts';
+import { parseRepro } from '../../sim/index.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { checkNames, missing } from './surface.ts';
@@ -12,69 +16,71 @@ const out = temporaryFolder('stored');
 
 const pathOf = (name) => `test/released/${name}`;
 const read = (name) => JSON.parse(readFileSync(pathOf(name), 'utf8'));
+const stored = (pattern) => globSync(`0.*/stored/**/${pattern}`, { cwd: pathOf('') }).sort();
 
-const REPROS = [
-  '0.4.0/stored/shop.repro.json',
-  '0.4.0/stored/race.repro.json',
-  '0.5.0/stored/shop.repro.json',
-  '0.6.0/stored/actors/relay-1-storm-point_true-af24a1_2.repro.json',
-  '0.6.0/stored/actors/relay-1-storm-point_true-af24a1_4.repro.json',
-  '0.6.0/stored/design/stores-stores.repro.json',
-  '0.6.0/stored/design/notes-1-mixed-storm_1.repro.json',
-  '0.7.0/stored/actors/receipts-1-reactive_16.repro.json',
-  '0.7.0/stored/actors/rounds-1-storm_39.repro.json',
-  '0.7.0/stored/actors/tickets-1_40.repro.json',
-  '0.7.0/stored/design/booking-booking.repro.json',
-  '0.7.0/stored/design/notes-legacy.repro.json',
-  '0.7.0/stored/design/orders-1_13.repro.json',
-  '0.7.0/stored/design/products-products.repro.json',
-  '0.8.0/stored/actors/roll-call-1-partitions_0.repro.json',
-  '0.8.0/stored/actors/seats-1_3.repro.json',
-  '0.8.0/stored/async/stamps-1_6.repro.json',
-  '0.8.0/stored/design/carts-1_0.repro.json',
-  '0.8.0/stored/design/ledger-1_3.repro.json',
-  '0.8.0/stored/design/silent-silent.repro.json',
-  '0.8.0/stored/design/sudden-legacy.repro.json',
-  '0.8.0/stored/design/views-views.repro.json',
-];
-const SEARCHES = [
-  '0.4.0/stored/canary.search.json',
-  '0.5.0/stored/likes/likes.search.json',
-  '0.6.0/stored/actors/relay-1-storm-point_true-af24a1.search.json',
-  '0.6.0/stored/design/notes-1-mixed-storm.search.json',
-  '0.6.0/stored/jars/jars-1.search.json',
-  '0.7.0/stored/actors/tickets-1.search.json',
-  '0.7.0/stored/design/orders-1.search.json',
-  '0.8.0/stored/actors/roll-call-1-partitions.search.json',
-  '0.8.0/stored/async/feed-1.search.json',
-  '0.8.0/stored/async/stamps-1.search.json',
-];
+const REPROS = stored('*.repro.json');
+const SEARCHES = stored('*.search.json');
 
-test.each(REPROS)('%s replays with its digest @slow', async (name) => {
-  const replayed = await attempt(['replay', pathOf(name), '--json', '--out', out]);
-  expect(replayed.code).toBe(0);
-  const [{ result }] = JSON.parse(replayed.out.join('\n')).runs;
-  expect(result).toMatchObject({ status: 'violated', digest: read(name).digest });
-  expect(replayed.err).not.toContain('code has changed');
+test('each release has a repro and a search file', () => {
+  const releases = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((minor) => `0.${minor}.0`);
+  expect([...new Set(REPROS.map((name) => read(name).engine))]).toEqual(releases);
+  expect([...new Set(SEARCHES.map((name) => read(name).version))]).toEqual(releases);
 });
 
-test('a repro of a partial write keeps its verdict, although it has no experiment @slow', () => {
-  const repro = 'test/services/session-checks/partial-write.repro.json';
-  const { stdout } = runOrrery(['replay', repro, '--json', '--out', out]);
-  const [{ result }] = JSON.parse(String(stdout)).runs;
-  // The digest depends on the versions of Node and PostgreSQL.
-  expect(result.verdicts.filter(({ status }) => status === 'violated')).toMatchObject([
-    { id: 'no request leaves a partial write', witness: { subject: 'POST /signup' } },
-  ]);
+/** Returns the recorded checks that a replay violates, or else the codes that say why it violates none. */
+function replayed(path) {
+  const { stdout, status } = runOrrery(['replay', path, '--json', '--out', out], { maxBuffer: 1 << 28 });
+  const [{ result, report }] = JSON.parse(stdout).runs;
+  const { violated } = parseRepro(JSON.parse(readFileSync(path, 'utf8')));
+  const remaining = checkNames({ verdicts: result.verdicts.filter((one) => one.status === 'violated') });
+  if (violated.some((name) => remaining.includes(name))) return 'violated';
+  return [status, ...report.untested.map(({ code }) => code)];
+}
+
+/** The default that their failures depend on has changed. */
+const NO_LONGER_FAILING = ['0.8.0/stored/design/silent-silent.repro.json'];
+
+test.each(REPROS)('%s fails its check, or is undecided @slow', (name) => {
+  expect(replayed(pathOf(name))).toEqual(NO_LONGER_FAILING.includes(name) ? [3, 'stale-repro'] : 'violated');
 });
+
+test('the repro of a check that has become an experiment is undecided @slow', () => {
+  const [status, ...codes] = replayed('test/services/session-checks/partial-write.repro.json');
+  expect([status, codes]).toEqual([3, expect.arrayContaining(['stale-repro'])]);
+});
+
+// Otherwise the pass of a repro could be taken for a fix. Some designs were parsed differently before 0.7.0.
+test.each(REPROS.filter((name) => /^0\.[7-9]\./.test(name)))(
+  'the scenario of %s is recognised as unchanged @slow',
+  async (name) => {
+    const { file, code } = read(name);
+    const [loaded] = await loadFile(join(dirname(pathOf(name)), file));
+    expect(loaded.code).toBe(code);
+  },
+);
 
 test.each(SEARCHES)('%s is merged with its findings @slow', async (name) => {
   const merged = join(out, 'merged.search.json');
   runOrrery(['merge', pathOf(name), '--pages', 'quick', '--out', merged]);
-  const repros = ({ findings }) => findings.map(({ repro }) => [repro.seed, repro.violated, repro.digest]);
-  const stored = repros(read(name));
-  expect(stored).not.toEqual([]);
-  expect(repros(JSON.parse(readFileSync(merged, 'utf8')))).toEqual(stored);
+  const repros = ({ findings }) => findings.map(({ repro }) => [repro.seed, repro.violated, repro.schedule]);
+  const recorded = repros(read(name));
+  expect(recorded).not.toEqual([]);
+  expect(repros(JSON.parse(readFileSync(merged, 'utf8')))).toEqual(recorded);
+});
+
+test.each(stored('share-address.txt'))('%s has a valid design', async (name) => {
+  const link = readFileSync(pathOf(name), 'utf8').trim();
+  const { text } = await decodeShareLink(link.slice(link.indexOf('#')));
+  expect(parseDesign(text, 'shared').problems).toEqual([]);
+});
+
+test('a result of 0.3.0 is reported with its violations, and with warnings that are only strings', () => {
+  const [entry] = JSON.parse(gunzipSync(readFileSync(pathOf('0.3.0/stored/shop.result.json.gz')))).runs;
+  const result = { ...entry.result, warnings: ['a stored warning'] };
+  const entries = [{ result, replayCommand: entry.replayCommand }];
+  for (const text of [jsonReport(entries), junitReport(entries), markdownReport(entries[0])])
+    expect(text).toContain('availability (shoppers)');
+  expect(runWarnings(result)).toContainEqual(expect.objectContaining({ message: 'a stored warning' }));
 });
 
 /** Runs a command in a copy of a stored folder, and returns its JSON output. */
@@ -104,16 +110,6 @@ test('a search replays an edited sequence file, and accepts a known race @slow',
 
 describe('the files of 0.6.0 @slow', () => {
   const orrery = (command) => inCopyOf('0.6.0/stored', command);
-
-  // The digest of a program depends on the version of Node.
-  test.each([
-    ['run jars/compose.yaml --faults', 'jars/jars-1_x0-0.repro.json'],
-    ['replay', 'crash/pinger-1_1.repro.json'],
-  ])('%s %s keeps its verdict', (command, repro) => {
-    const [{ result }] = orrery(`${command} ${repro}`).runs;
-    const violated = result.verdicts.filter(({ status }) => status === 'violated');
-    expect(violated.map(({ check, id = check }) => id)).toEqual(read(`0.6.0/stored/${repro}`).violated);
-  });
 
   test.each([
     ['actors/relay.orrery.mjs -p point=true --strategy storm --schedules 100 --strict', 2],
@@ -181,12 +177,6 @@ describe('the files of 0.8.0 @slow', () => {
   const orrery = (command) => inCopyOf('0.8.0/stored', command);
   const search = (args) => orrery(`search ${args} --seed 1 --jobs 1 --pages quick`);
 
-  test('the repro of an unhandled rejection keeps its verdict', () => {
-    const [{ result }] = orrery('replay async/feed-1_3.repro.json').runs;
-    const violated = result.verdicts.filter(({ status }) => status === 'violated');
-    expect(violated.map(({ check }) => check)).toEqual(read('0.8.0/stored/async/feed-1_3.repro.json').violated);
-  });
-
   test.each([
     'async/feed.orrery.mjs --from async/feed-1_3.repro.json --schedules 6',
     'actors/roll-call.orrery.mjs --from actors/roll-call-1-partitions_0.repro.json --schedules 6',
@@ -209,5 +199,21 @@ describe('the files of 0.8.0 @slow', () => {
     expect(orrery('run actors/seats.orrery.mjs --strict').runs[0].report.status).toBe('passed');
     // The known findings are outside this folder.
     expect(inCopyOf('0.8.0/stored/actors', 'run seats.orrery.mjs').runs[0].report.status).toBe('undecided');
+  });
+});
+
+describe('the files of 0.9.0 @slow', () => {
+  test.each([
+    ['exercise/gate.orrery.mjs', 'exercise/gate-1_1'],
+    ['exercise/memo.orrery.mjs', 'exercise/memo-1_0'],
+    ['web/tips.orrery.mjs', 'web/tips-1_4'],
+    ['web/drafts.orrery.mjs', 'web/drafts-1_5'],
+    ['clocks/shifts.orrery.mjs', 'clocks/shifts-1_4'],
+    ['design/uploads.yaml', 'design/uploads-1_4'],
+  ])('a search of %s from %s has only its known finding', (scenario, repro) => {
+    const command = `search ${scenario} --from ${repro}.repro.json --schedules 1 --seed 1 --jobs 1 --pages quick`;
+    const { known, findings } = inCopyOf('0.9.0/stored', command);
+    expect(known.entries.some(({ count }) => count > 0)).toBe(true);
+    expect(findings).toEqual([]);
   });
 });

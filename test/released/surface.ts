@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import type { RunResult } from '../../sim/index.ts';
-import { parseModule } from '../tidy/module.ts';
 
 /** Reads a list of a release. JSON is valid YAML, but the JSON parser is much faster. */
 export function released<T>(file: string, release = '0.2.0'): T {
@@ -23,16 +22,6 @@ export const releasedEntries = <T>(file: string, since = '0.2.0'): [string, T][]
 export function missing(releasedNames: readonly string[], currentNames: Iterable<string | undefined>): string[] {
   const current = new Set(currentNames);
   return releasedNames.filter((name) => !current.has(name));
-}
-
-/** Every name that a source file exports, including types. */
-export function exportedNames(file: URL): string[] {
-  const { exports, program } = parseModule(file.pathname, readFileSync(file, 'utf8'));
-  const statements = program['body'] as { type: string; source?: { value: string } }[];
-  const reexported = statements
-    .filter(({ type }) => type === 'ExportAllDeclaration')
-    .flatMap(({ source }) => exportedNames(new URL(source?.value ?? '', file)));
-  return [...exports.map(({ name }) => name), ...reexported];
 }
 
 /** The names by which repros and expectations can refer to the checks of a run: titles and ids. */

@@ -33,7 +33,7 @@ test('users who are sent to a distant edge get a hint, which fixes the design @s
   const text = textOf('far-edge');
   const codes = (design) =>
     scenarioFrom(design)
-      .diagnostics({})
+      .warnings({})
       .map(({ code }) => code);
   expect(codes(text)).toEqual(['distant-instances']);
   const fixed = text.replace('calls: edge', 'calls: { edge: { prefer: same region } }');

@@ -70,7 +70,7 @@ test('a component is offered exactly the fields of its type, in block and flow s
   for (const type of COMPONENT_TYPES) {
     const fields = ['calls', ...fieldsOfType(type).map(({ name }) => name)];
     expect(labelsAt(`components:\n  a:\n    ‸\n    type: ${type.name}\n`)).toEqual(fields);
-    expect(labelsAt(`parts:\n  a: { is: ${type.key}, ‸\n  b: { type: queue }`)).toEqual(fields);
+    expect(labelsAt(`components:\n  a: { kind: ${type.name}, ‸\n  b: { type: queue }`)).toEqual(fields);
   }
 });
 
@@ -86,7 +86,7 @@ test.each([
   ['the top level', `${SHOP}‸`, ['duration', 'faults', 'checks'], ['components']],
   ['a component without a type', `${SHOP}  b:\n    ‸`, ['type'], ['cores', 'rate']],
   ['component types', `${SHOP}  b: { type: lo‸ }`, ['load balancer', 'server'], ['balancer']],
-  ['fields that are set under an alias', `${SHOP}    copies: 2\n    ‸`, ['cores'], ['instances']],
+  ['fields that are set under an alias', `${SHOP}    replicas: 2\n    ‸`, ['cores'], ['instances']],
   ['a callee in a list', `${SHOP}    calls:\n      - db\n      - ‸`, ['db'], ['api']],
   ['a callee with options in a list', `${SHOP}    calls: [db, { ‸ }]`, ['db'], ['api', 'timeout']],
   [

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { bundledScenarios } from '../../scenarios/index.ts';
-import { readParams, textDigest } from '../../sim/index.ts';
+import { readParams, textDigest } from '../../sim/internal.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { inShard } from '../support/shard.ts';
 import { accessibilityViolations } from './accessibility.ts';

@@ -47,7 +47,7 @@ const CHECKS = `checks:
   latency: p99 <= 100ms
 `;
 
-const withDeprecatedKeys = (text: string): string =>
+const withOldKeys = (text: string): string =>
   text
     .replace('duration:', 'run:')
     .replace('components:', 'parts:')
@@ -84,7 +84,7 @@ test('a design with errors reports all of them and does not run', () => {
 
 test.each([
   ['no faults', SMALL + CHECKS],
-  ['the deprecated keys', withDeprecatedKeys(SMALL + CHECKS)],
+  ['the old keys', withOldKeys(SMALL + CHECKS)],
   ['no faults and no checks', SMALL],
   ['no final newline', SMALL.trimEnd()],
   ['an empty list', `${SMALL}faults: []\n${CHECKS}`],
@@ -112,7 +112,7 @@ test.each([
 
 test.each([
   ['preferred', SMALL + CHECKS, 'checks:'],
-  ['deprecated', withDeprecatedKeys(SMALL + CHECKS), 'promises:'],
+  ['old', withOldKeys(SMALL + CHECKS), 'promises:'],
 ])('with the %s keys, new faults go before the checks, and checks are shown as written', (_name, text, key) => {
   const design = designOf(text);
   const fault: FoundFault = { kind: 'crash', on: 'shop', at: s(1), for: s(1) };
@@ -265,7 +265,7 @@ test.each([
 ])('a finding that needs an extended run sets the seed of a design with %s', (_, text) => {
   const faults = [{ kind: 'crash', on: 'shop', at: s(5), for: s(1) }];
   const design = designOf(edited(text, withFinding(text, designOf(text), faults, 'a/+2s-load')));
-  expect(design).toMatchObject({ seed: 'a/+2s-load', faults: { length: 1 }, promises: { length: 1 } });
+  expect(design).toMatchObject({ seed: 'a/+2s-load', faults: { length: 1 }, checks: { length: 1 } });
 });
 
 function opened(components: string, faults = '') {

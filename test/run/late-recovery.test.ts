@@ -1,20 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { recoveryText } from '../../reports/search/finding-text.ts';
 import { GOODPUT_RECOVERS, goodputRecovers } from '../../sim/check/goodput.ts';
-import {
-  always,
-  crash,
-  defineScenario,
-  explore,
-  ms,
-  parseRepro,
-  profileNamed,
-  replay,
-  reproOf,
-  run,
-  s,
-  violates,
-} from '../../sim/index.ts';
+import { always, crash, defineScenario, explore, ms, profileNamed, run, s, violates } from '../../sim/index.ts';
 import { Coordinator, secondaryChecksOf } from '../../sim/search/coordinator.ts';
 import { SearchSpace } from '../../sim/search/strategies/search.ts';
 import { idle, scenarioOf, ticker } from './ticking.ts';
@@ -79,14 +66,6 @@ describe('without a deadline', () => {
   test('a load of fixed length must show a long outage', () => {
     expect(outcomeOf(service(never, { loadUntil: s(12) }))).toEqual(['undecided', undefined]);
     expect(outcomeOf(service(never, { loadUntil: s(25) }))).toEqual(['violated', undefined]);
-  });
-
-  test('a repro of 0.8.0 keeps its verdict', () => {
-    const scenario = service(after(7));
-    const repro = reproOf(run(scenario, { faults: HEALS, behaviour: 8 }));
-    const { behaviour: _, ...stored } = JSON.parse(JSON.stringify(repro));
-    expect(replay(scenario, parseRepro({ ...stored, engine: '0.8.0' })).result.status).toBe('violated');
-    expect(replay(scenario, parseRepro(stored)).result.status).toBe('held');
   });
 
   test('a copy of the scenario has none either', () => {

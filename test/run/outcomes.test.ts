@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError, SimulationError } from '../../sim/index.ts';
 import { compareExpectation } from '../../sim/run/expectation-outcome.ts';
-import { baselineRun, verdictsWith } from '../../sim/run/reruns.ts';
+import { baselineRun, rerunOf } from '../../sim/run/rerun.ts';
 
 test('an expectation is met exactly if every check has a status that it accepts', () => {
   const accepted = { required: ['violated'], allowed: ['violated', 'held'], other: ['held'] };
@@ -25,11 +25,10 @@ test('a rerun that breaks a rule or has invalid parameters gives no evidence, an
     throw error;
   };
   for (const error of [new SimulationError('time', 'too late'), new ConfigError('params', 1, '2')]) {
-    expect(verdictsWith({}, {}, {}, throwing(error))).toEqual([]);
+    expect(rerunOf({ scenario: {} }, {}, throwing(error))({ params: {} })).toBeUndefined();
     expect(baselineRun({}, {}, false, throwing(error))).toBeUndefined();
   }
   for (const error of [new TypeError('a bug'), new ConfigError('seed', 1, '2')]) {
-    expect(() => verdictsWith({}, {}, {}, throwing(error))).toThrow(error);
-    expect(verdictsWith({}, {}, { reruns: false }, throwing(error))).toEqual([]);
+    expect(() => rerunOf({ scenario: {} }, {}, throwing(error))({ params: {} })).toThrow(error);
   }
 });

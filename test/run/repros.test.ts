@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { Behaviour, behaviourOf } from '../../sim/base/behaviour.ts';
 import { run } from '../../sim/index.ts';
-import { parseRepro, replay } from '../../sim/run/replay.ts';
+import { parseRepro, replay, violationChanges } from '../../sim/run/replay.ts';
 import { replayOptionsOf, reproOf } from '../../sim/run/repro.ts';
 import { matchesRoute } from '../../sim/run/session-summary.ts';
 import { finalCheck, idle, scenarioOf } from './ticking.ts';
@@ -31,34 +30,24 @@ test.each([
   expect(replay(withStatuses(now), reproOf(run(withStatuses(before)))).outcome).toBe(outcome);
 });
 
-const { v0_2, v0_3, v0_4, v0_5, v0_6, v0_7, current } = Behaviour;
-
-test.each([
-  ['Node programs', { uses: { Node: '22' } }, [v0_2, v0_3, v0_4, v0_5, v0_6]],
-  ['Go programs', { uses: { 'Go toolchain': '1' }, file: 'a.ts' }, [v0_2, v0_3, v0_4, v0_5, v0_6]],
-  ['a file without programs', { uses: { Goods: '1', Nodes: '1' }, file: 'a.ts' }, [v0_4, v0_4, v0_4, v0_6, v0_6]],
-  ['a bundled scenario', {}, [v0_6, v0_6, v0_6, v0_6, v0_6]],
-])('a repro of %s has the behaviour of its release', (_name, fields, behaviours) => {
-  const repros = [2, 3, 4, 5, 6, 7, 10].map((minor) => ({ ...reproOf(passed), ...fields, engine: `0.${minor}.0` }));
-  const expected = [...behaviours, v0_7, current];
-  expect(repros.map((repro) => behaviourOf(parseRepro(repro)))).toEqual(expected);
-  expect(repros.map((repro) => behaviourOf(replay(passing, repro).result))).toEqual(expected);
+test('a replay names the violated checks that remain, are gone and are new', () => {
+  const repro = reproOf(run(withStatuses('violated violated held held')));
+  const changes = violationChanges(run(withStatuses('violated held violated held')), repro);
+  expect(changes).toEqual({ remaining: ['c0'], gone: ['c1'], added: ['c2'] });
 });
 
 test('a stored repro restores every option of its run', () => {
   const some = (fields) => fc.subarray(Object.entries(fields)).map(Object.fromEntries);
   const anyOptions = some({
     noise: 'nominal',
-    streams: 1,
     owedFrom: 5,
-    legacyTiming: true,
     sequences: [{ load: 'users', route: 'GET /', steps: [], from: 0, until: 1 }],
     experiment: { stage: 'batch', plan: { size: 1 } },
   });
   const anyLimits = some({ before: 0, perClient: { a: 0 }, keepsJobs: true });
   const property = fc.property(anyOptions, anyLimits, (options, operations) => {
     const stored = JSON.stringify(reproOf(run(passing, { ...options, operations })));
-    expect(replayOptionsOf(parseRepro(JSON.parse(stored)))).toEqual({ streams: 2, ...options, operations });
+    expect(replayOptionsOf(parseRepro(JSON.parse(stored)))).toEqual({ ...options, operations });
   });
   fc.assert(property, { numRuns: 30 });
 });

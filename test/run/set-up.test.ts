@@ -38,7 +38,6 @@ test.each([
 test.each([
   ['scenario', () => defineScenario(null)],
   ['scenario.name', () => scenarioOf({}, { name: 'a'.repeat(61) })],
-  ['streams', () => run(scenarioOf({}), { streams: 3 })],
 ])('an invalid %s is rejected', (field, act) => {
   expect(errorOf(act)).toMatchObject({ name: 'ConfigError', field });
 });
@@ -57,8 +56,6 @@ test.each([
   ['a seed that asks for it', true, {}],
   ['another seed', false, { seed: '1/r4' }],
   ['nominal latencies', false, { noise: 'nominal' }],
-  ['the behaviour of 0.4', false, { legacyBehaviour: true }],
-  ['the behaviour of 0.5', true, { legacyRoutes: true }],
   ['no program', false, { a: idle({ process }) }],
   ['an SLO', false, { own: [SLO] }],
   ['an SLO that a storm skips', false, { own: [SLO], seed: '1/tstorm4' }],

@@ -4,8 +4,7 @@ import { ScenarioSearch } from '../../reports/base/scenario-search.ts';
 import { groupByTopic } from '../../reports/base/scenario-topics.ts';
 import { VOCABULARY } from '../../reports/base/search-words.ts';
 import { scenarioGroups, bundledScenarios } from '../../scenarios/index.ts';
-import { isNamed } from '../../scenarios/worlds/check-ids.ts';
-import { cataloguePages, checksOf } from '../../scripts/docs/catalogue.ts';
+import { cataloguePages } from '../../scripts/docs/catalogue.ts';
 import { defineScenario, holds, readParams, reproOf, run, type Scenario } from '../../sim/index.ts';
 
 const spec = { name: 'shop', question: 'Does it work?', build: () => ({}), checks: () => [], expect: holds() };
@@ -128,12 +127,6 @@ describe('the bundled scenarios', () => {
 
   test('have one seed per file, by which the HTML index groups variants', () => {
     expect(new Set(bundledScenarios.map(({ seed }) => seed)).size).toBe(scenarioGroups.length);
-  });
-
-  test('a reworded check keeps its released title as its ID', () => {
-    const checks = checksOf(bundledScenarios.find(({ name }) => name === 'cardinality-explosion') as Scenario);
-    const check = checks.find((one) => isNamed(one, 'somebody is woken within two seconds of an outage'));
-    expect(check?.name).toBe('an alert fires within 2 s of an outage');
   });
 
   test('the reference lists every scenario with its expected outcome', () => {

@@ -7,7 +7,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { currentName } from '../../compat/scenario-names.ts';
+import { currentScenarioName, withBundledNames } from '../../sim/migration/index.ts';
 import { run, type RunResult, type Scenario } from '../../sim/index.ts';
 import { vacuityOf } from '../../sim/run/vacuity.ts';
 import { violationName } from '../../sim/search/known/known-finding.ts';
@@ -49,7 +49,7 @@ describe.each(table)('$name', ({ name, scenario }) => {
   });
 
   test('evaluates everything that it claims', () => {
-    expect(atItsSeed(scenario).warnings).toEqual([]);
+    expect(atItsSeed(scenario).diagnostics).toEqual([]);
     expect(atItsSeed(scenario).actorWarnings).toBeUndefined();
     expect(vacuityWarnings(vacuityOf(atItsSeed(scenario)), [], 'this run')).toEqual([]);
   });
@@ -121,9 +121,9 @@ describe.each(RELEASES)('release %s', (release) => {
 
   // A release may add no name, and `test.each` rejects an empty table.
   for (const name of Object.keys(checks))
-    test(`${name} keeps its check names`, () => {
-      const scenario = bundledScenarios.find((one) => one.name === currentName(name)) as Scenario;
-      expect(missing(checks[name]?.checks ?? [], checkNames(atItsSeed(scenario)))).toEqual([]);
+    test(`${name} has the checks that stored files name`, () => {
+      const scenario = bundledScenarios.find((one) => one.name === currentScenarioName(name)) as Scenario;
+      expect(missing(withBundledNames(checks[name]?.checks ?? []), checkNames(atItsSeed(scenario)))).toEqual([]);
     });
 });
 
@@ -132,11 +132,13 @@ test('results keep every metric name and every field of each release', () => {
   const promised = (list) => RELEASES.flatMap((release) => released('scenario-results.json', release)[list]);
   expect(missing(promised('metrics'), results.flatMap(metricNames))).toEqual([]);
   const current = results.flatMap((result) => [...fieldPaths(result)]);
-  expect(missing(promised('fields'), current)).toEqual([]);
+  // Release 0.10.0 replaced `warnings` with `diagnostics`.
+  expect(missing(promised('fields'), current)).toEqual(['warnings']);
 });
 
-test.each(Object.entries(released('violations.json', '0.5.0')))('%s keeps its known findings', (name, violations) => {
-  const result = atItsSeed(bundledScenarios.find((one) => one.name === currentName(name)));
+test.each(Object.entries(released('violations.json', '0.5.0')))('%s keeps its known findings', (name, stored) => {
+  const violations = withBundledNames(stored);
+  const result = atItsSeed(bundledScenarios.find((one) => one.name === currentScenarioName(name)));
   const current = Object.keys(violations).map((check) => [check, violationName(violationKind(result, check))]);
   expect(Object.fromEntries(current)).toEqual(violations);
 });

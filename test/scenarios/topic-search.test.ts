@@ -167,8 +167,8 @@ test.each(['banana', 'blockchain', 'how to bake a banana cake'])('%s finds nothi
   expect(found(query)).toEqual([]);
 });
 
-test('every name and old name finds its scenario first @slow @long', () => {
-  const misses = listed.filter(({ name, aliases = [] }) => [name, ...aliases].some((one) => found(one)[0] !== name));
+test('every name finds its scenario first @slow @long', () => {
+  const misses = listed.filter(({ name }) => found(name)[0] !== name);
   expect(misses.map(({ name }) => name)).toEqual([]);
 });
 

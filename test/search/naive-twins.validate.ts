@@ -5,7 +5,6 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { nemesisOf, readParams, searchSchedules, type NemesisProfile, type Scenario } from '../../sim/index.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
-import { oldName } from '../../compat/scenario-names.ts';
 import { scenarioGroups } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';
 import { checkTitle } from './named-check.ts';
@@ -36,7 +35,7 @@ const pairs = scenarioGroups.flatMap((designs): Pair[] => {
 
 /** naive-designs.validate.ts breaks each design with `mixed`, so a pair that does not claim that profile is always in the sample. */
 const isInSample = ({ name, scenario }: Pair): boolean =>
-  !scenario.nemesis.profiles.includes('mixed') || new RandomStream(SEED, oldName(name) ?? name).chance(SAMPLED);
+  !scenario.nemesis.profiles.includes('mixed') || new RandomStream(SEED, name).chance(SAMPLED);
 
 /** Takes the profiles in turn, as `orrery search` does, and stops as soon as each of the checks has been violated. */
 function search({ scenario, checks }: Pair): { readonly schedules: number; readonly unbroken: readonly string[] } {

@@ -1,6 +1,6 @@
 /** Resolves the name of a check in a scenario's expectation, which may be its title or its id. */
 import { isCheckNamed } from '../../sim/check/core/check-id.ts';
-import { goodputRecovers, readParams, World, type Scenario } from '../../sim/index.ts';
+import { goodputRecovers, readParams, World, type Scenario } from '../../sim/internal.ts';
 
 /** Returns the title that a search reports for a check. */
 export function checkTitle(scenario: Scenario, name: string): string {

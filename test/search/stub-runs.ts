@@ -40,7 +40,9 @@ export function runsWhere(fails, kind = 'always', { scenario = pair, details = (
     if (!runs.tried.includes(trial)) runs.count = runs.tried.push(trial);
     const { witness, ...fields } = details(trial);
     const verdicts = [{ check: property, id: property, kind, status, witness }];
-    return { result: { status, verdicts, operations: [], faults: [], engine: { events: 1 }, ...fields } };
+    return {
+      result: { status, verdicts, operations: [], faults: [], diagnostics: [], engine: { events: 1 }, ...fields },
+    };
   };
   return runs;
 }

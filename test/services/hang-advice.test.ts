@@ -22,14 +22,14 @@ test.each([
       export const all = () => ({ programs: { cache: redis(), app: { main: 'app.cjs' } } });`,
   });
   const faults = [{ kind: 'crash', node: 'cache', at: '2s', for: '1s' }];
-  const { verdicts, warnings } = await simulate(folder, 'all.mjs#all', {
+  const { verdicts, diagnostics } = await simulate(folder, 'all.mjs#all', {
     duration: '25s',
     faults,
     settings: { defaultChecks: true },
   });
   const matching = (pattern) => (pattern === undefined ? [] : [expect.stringMatching(pattern)]);
   expect(verdicts.flatMap(({ witness }) => witness?.sentence ?? [])).toEqual(matching(finding));
-  expect(warnings).toEqual(matching(warning));
+  expect(diagnostics.map(({ message }) => message)).toEqual(matching(warning));
 });
 
 withServer(

@@ -30,11 +30,11 @@ test.each([
 });
 
 test.each([
-  ['unmatched', "'POST /refunds/:id'"],
-  ['unknown', "httpStub({ hosts: ['api.other.test']"],
-])('an %s call is named, and no check holds @slow', async (name, text) => {
-  const { warnings, verdicts } = await run(name);
-  expect(warnings).toContainEqual(expect.stringContaining(text));
+  ['unmatched', 'missing-response', "'POST /refunds/:id'"],
+  ['unknown', 'missing-stub', "httpStub({ hosts: ['api.other.test']"],
+])('an %s call is named, and no check holds @slow', async (name, code, text) => {
+  const { diagnostics, verdicts } = await run(name);
+  expect(diagnostics).toContainEqual(expect.objectContaining({ code, message: expect.stringContaining(text) }));
   expect(new Set(verdicts.map(({ status }) => status))).toEqual(new Set(['undecided']));
 });
 

@@ -13,7 +13,7 @@ import {
   profileNamed,
   run,
   SIMULATION_GAP,
-} from '../../sim/index.ts';
+} from '../../sim/internal.ts';
 import { explore, minimise } from '../../sim/search/index.ts';
 import { mergeReasons } from '../../sim/search/coverage/undecided-reasons.ts';
 import { violationKind } from '../../sim/search/trials/violation-kind.ts';
@@ -150,7 +150,7 @@ describe('finalState', () => {
   });
 
   test('gives no warning about recovery if there are no clients', () => {
-    expect(checked(() => true, { faults: [pause({ node: 'db', at: '1s', for: '900ms' })] }).warnings).toEqual([]);
+    expect(checked(() => true, { faults: [pause({ node: 'db', at: '1s', for: '900ms' })] }).diagnostics).toEqual([]);
   });
 });
 

@@ -1,5 +1,4 @@
 /** Creates a small world that a test drives directly, for testing the engine without a scenario. */
-import type { LegacyOptions } from '../../sim/base/behaviour.ts';
 import { limitsFrom } from '../../sim/kernel/limits.ts';
 import { runUntil } from '../../sim/kernel/engine.ts';
 import type { Trace } from '../../sim/trace/trace.ts';
@@ -8,8 +7,8 @@ import type { Context } from '../../sim/world/context.ts';
 import type { NodeOptions } from '../../sim/world/node.ts';
 import { World } from '../../sim/world/world.ts';
 
-export const newWorld = (seed = 'test', trace?: Trace, legacy: LegacyOptions = {}): World => {
-  const world = new World({ seed, trace, ...legacy });
+export const newWorld = (seed = 'test', trace?: Trace): World => {
+  const world = new World({ seed, trace });
   world.links({ latency: { kind: 'constant', value: 1_000 }, betweenZones: {}, betweenRegions: {} });
   return world;
 };

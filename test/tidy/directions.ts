@@ -21,20 +21,6 @@ export const directions: Rule = (modules) =>
     .filter((module) => isProduct(module.path))
     .flatMap((module) => [...placeOf(module), ...module.imports.flatMap((item) => check(module, item))]);
 
-/** Rule: an internal name comes from sim/internal.ts, even if a public entry point has it for compatibility. */
-export const internalNames: Rule = (modules) => {
-  const internal = new Set(modules.find(({ path }) => path === INTERNAL_ENTRY)?.exports.map(({ name }) => name));
-  return modules
-    .filter(({ path }) => isProduct(path))
-    .flatMap(({ path, imports }) =>
-      imports.flatMap(({ target = '', names, line }) => {
-        const found = /^sim\/(\w+\/)?index\.ts$/.test(target) ? names.filter((name) => internal.has(name)) : [];
-        const advice = `import ${found.join(', ')} from ${INTERNAL_ENTRY}, which has the public names too`;
-        return found.length === 0 ? [] : [{ path, line, rule: 'internal name', advice }];
-      }),
-    );
-};
-
 function placeOf(module: SourceModule): Finding[] {
   if (folderOf(module.path) !== 'sim' || layerOf(module.path) >= 0) return [];
   const advice = `is in no known folder of sim/: move it into one, or add its layer to SIM_LAYERS in test/tidy/layers.ts`;

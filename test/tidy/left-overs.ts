@@ -1,4 +1,4 @@
-/** Rules: no notes to self, no tests that are switched off, no path that leads out of the repository, no spread of a literal, no packed declaration. */
+/** Rules: no notes to self, no code for old releases, no tests that are switched off, no path that leads out of the repository, no spread of a literal, no packed declaration. */
 import type { Finding, Rule } from './finding.ts';
 import { isProduct } from './layers.ts';
 import { type AstNode, nameOf, textOf, walk } from './syntax.ts';
@@ -16,6 +16,20 @@ export const notesToSelf: Rule = (modules) =>
         }),
     ),
   );
+
+/** `legacyMain` is a function of Node's. */
+const FOR_OLD_RELEASES = /@deprecated|\b(renamedTo|hasChange)\b|\blegacy(?!Main)[A-Z]|[a-z]Legacy/;
+
+export const oldReleases: Rule = (modules) =>
+  modules
+    .filter(({ path }) => isProduct(path) && !path.startsWith('sim/migration/'))
+    .flatMap(({ path, lines }) =>
+      lines.flatMap((text, index) => {
+        if (!FOR_OLD_RELEASES.test(text)) return [];
+        const advice = 'keep no old name or behaviour: add an upgrade step to the changelog, and migrate stored files';
+        return [{ path, line: index + 1, rule: 'old release', advice }];
+      }),
+    );
 
 const RUNNERS: ReadonlySet<string> = new Set(['describe', 'test', 'it']);
 const SWITCHES: ReadonlySet<string> = new Set(['only', 'skip', 'todo', 'failing']);

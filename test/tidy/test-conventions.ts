@@ -17,7 +17,7 @@ const CONVENTIONS = [
   {
     pattern: /(^|\\n|['`])(parts|promises):|\w: \{ is: [a-z$]|\{ type: [a-z ]+,[^{}]* (copies|work): /,
     advice: 'write the preferred YAML keys, such as components, checks, type, instances and service time',
-    // These test the aliases.
+    // These test the old spellings.
     except: [
       'test/design/aliases.test.ts',
       'test/learn/into/fill-into.test.ts',

@@ -4,12 +4,19 @@ import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { banned } from './banned.ts';
 import { cycles } from './cycles.ts';
 import { deadExports } from './dead-exports.ts';
-import { directions, internalNames } from './directions.ts';
+import { directions } from './directions.ts';
 import { docComments } from './doc-comments.ts';
 import { embeddedImports } from './embedded-imports.ts';
 import { findingText, type Rule } from './finding.ts';
 import { folderCycles } from './folder-cycles.ts';
-import { literalSpreads, notesToSelf, outsidePaths, packedDeclarations, switchedOffTests } from './left-overs.ts';
+import {
+  literalSpreads,
+  notesToSelf,
+  oldReleases,
+  outsidePaths,
+  packedDeclarations,
+  switchedOffTests,
+} from './left-overs.ts';
 import { messageMatching } from './message-matching.ts';
 import { parseModule } from './module.ts';
 import { names } from './names.ts';
@@ -45,14 +52,26 @@ test.each([
 });
 
 test.each([
+  ['sim/a.ts', '/** @deprecated Use b. */\nexport const a = 1;', 1],
+  ['models/a.ts', "const options = { deadline: renamedTo('timeout') };", 1],
+  ['design/a.ts', "const isNew = hasChange(run, 'presets');", 1],
+  ['programs/a.ts', 'const { legacyTiming } = options;', 1],
+  ['programs/a.ts', 'class Pipe { isLegacy = false }', 1],
+  ['explain/a.ts', 'const isNew = hasChanged(call);', 0],
+  ['sim/migration/index.ts', 'const OLD_FIELD = /legacyTiming/;', 0],
+  ['test/a.test.ts', 'run(scenario, { legacyTiming: true });', 0],
+])('in %s, %s keeps code for %i old releases', (path, text, count) => {
+  expect(placesOf(oldReleases, { [path]: text })).toHaveLength(count);
+});
+
+test.each([
   ['models/a.ts', `import { us, World } from '../sim/internal.ts';`, 0],
   ['models/a.ts', `import { us } from '../sim/index.ts';`, 0],
-  ['models/a.ts', `import type { World } from '../sim/index.ts';`, 1],
   ['scenarios/a.ts', `import { World } from '../sim/internal.ts';`, 1],
   ['reports/a.ts', `import { World } from '../sim/internal.ts';`, 1],
 ])('in %s, %s breaks %i rules for internal names', (path, text, count) => {
   const files = { 'sim/internal.ts': `export { World } from './world/world.ts';`, [path]: text };
-  expect([directions, internalNames].flatMap((rule) => placesOf(rule, files))).toHaveLength(count);
+  expect(placesOf(directions, files)).toHaveLength(count);
 });
 
 test('a cycle of types counts only in the strict folders', () => {
@@ -478,7 +497,6 @@ describe('the tree @slow', () => {
   test.each(
     Object.entries({
       directions,
-      internalNames,
       cycles,
       folderCycles,
       banned,
@@ -488,6 +506,7 @@ describe('the tree @slow', () => {
       fileSizes,
       functionSizes,
       notesToSelf,
+      oldReleases,
       switchedOffTests,
       outsidePaths,
       names,

@@ -6,8 +6,8 @@ import { crash, destroy, pause, resume } from '../../sim/world/lifecycle.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
-/** Up to 0.8.0, a node resumed from a pause in the order of arrival, whatever the seed. */
-const IN_ARRIVAL_ORDER = { behaviour: 8 };
+/** With this seed, the client resumes from a pause in the order of arrival. */
+const IN_ARRIVAL_ORDER = '2';
 
 const actor = {
   role: 'server',
@@ -40,7 +40,7 @@ test.each([
   ['failed', (ctx, to) => ctx.call(to, 'put', 1, { timeout: 1_500 })],
   ['cancelled', (ctx, to) => ctx.race([ctx.sleep(1_500), ctx.call(to, 'put', 1, { timeout: ms(5) })])],
 ])('a call whose response and timeout are both held by a pause has only %s', (outcome, call) => {
-  const world = calling((ctx, to) => [call(ctx, to)], {}, newWorld('test', undefined, IN_ARRIVAL_ORDER));
+  const world = calling((ctx, to) => [call(ctx, to)], {}, newWorld(IN_ARRIVAL_ORDER));
   const client = world.named('client');
   const events = [];
   world.named('server').callObserver = (event) => events.push(event);
@@ -109,18 +109,15 @@ test.each([
   expect(next).toEqual({ process: 0, line: operations.length });
 });
 
-test.each([
-  [false, 1],
-  [true, 2],
-])('with legacyDesigns %p, a success with a held timeout has %i log lines and one duration', (legacyDesigns, count) => {
-  const world = new World({ seed: 'test', ...IN_ARRIVAL_ORDER, legacyDesigns, traffic: { latency: true } });
+test('a success with a held timeout has one log line and one duration', () => {
+  const world = new World({ seed: IN_ARRIVAL_ORDER, traffic: { latency: true } });
   calling((ctx, to) => [ctx.call(to, 'put', { operation: 'op-1' }, { timeout: ms(5) })], {}, world);
   world.node('collector', { actor: { ...actor, collects: [world.ref('client')] } });
   const client = world.named('client');
   world.at(1, { fire: () => pause(world, client, { count: 0 }) });
   world.at(ms(10), { fire: () => resume(world, client) });
   expect(outcomesOf(world)).toMatchObject([{ ok: true }]);
-  expect(world.logs.fetch(client, { process: 0, line: 0 }).lines).toHaveLength(count);
+  expect(world.logs.fetch(client, { process: 0, line: 0 }).lines).toHaveLength(1);
   const [{ succeeded, failed }] = world.traffic.toJSON().latency.links;
   expect([succeeded.flat().length, failed.flat().length]).toEqual([1, 0]);
 });

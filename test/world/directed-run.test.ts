@@ -55,13 +55,6 @@ test('the timers of a node keep their order after the last decision', () => {
   );
 });
 
-test('a repro of 0.6.0 fires overdue timers in the order in which they were set', () => {
-  const world = new World({ seed: 'test', legacyDesigns: true });
-  const node = addTimers(world, 'a', [2, 1]);
-  skipAhead(world);
-  expect(node.state).toEqual([2, 1]);
-});
-
 test('overdue timers and sleeps can still be cancelled', () => {
   const world = newWorld();
   const node = addTimers(world, 'a', [1, 2], (ctx) => ctx.cancelTimer('fire:1'));

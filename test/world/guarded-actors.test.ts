@@ -31,7 +31,7 @@ test.each([
 });
 
 test('a flow may be a function that returns a generator, and a step may be undefined', () => {
-  const fields = { recover: undefined, flows: { a: flow, b: () => flow() }, faultPoints: ['p'], upkeep: [] };
+  const fields = { recover: undefined, flows: { a: flow, b: () => flow() }, faultPoints: ['p'], controlMessages: [] };
   expect(() => checkActor(actorOf(fields))).not.toThrow();
 });
 

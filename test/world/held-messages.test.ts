@@ -40,10 +40,6 @@ test.each(['pause', 'hold'])('a segment that arrives just as a %s ends stays beh
   expect(received(3, [[kind, 3, 1]], {}, ['a', 'b'])).toEqual([...SENT, ...SENT]);
 });
 
-test.each(['pause', 'hold'])('a repro of 0.6.0 keeps its order at the end of a %s', (kind) => {
-  expect(received(3, [[kind, 3, 1]], { legacyDesigns: true })).toEqual([1, 0, 2, 3, 4, 5]);
-});
-
 test('a stream keeps its order however pauses, clogs and partitions overlap', () => {
   const ticks = fc.integer({ min: 1, max: 5 });
   const fault = fc.tuple(fc.constantFrom('pause', 'hold', 'drop'), fc.nat(10), ticks);

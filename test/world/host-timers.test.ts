@@ -141,12 +141,6 @@ test('the timer of a check runs in true time, and leaves the digest as it is', (
   expect(result.digest).toBe(run(starting(start)).digest);
 });
 
-test('a run that behaves like 0.7.0 drops the callback, and is undecided', () => {
-  const start = (state) => void setTimeout(() => state.count++, 100);
-  const checks = (state) => [always('zero', (view) => state(view).count === 0)];
-  expect(run(starting(start, { checks }), { behaviour: 7 })).toMatchObject({ status: 'undecided', behaviour: 7 });
-});
-
 /**
  * Runs a program in which all timers have one delay, because Node orders the others by real time. Each callback performs the
  * next group of actions.

@@ -29,11 +29,9 @@ test.each([
   expect(ineffective.map(({ subject }) => subject)).toEqual(expected);
 });
 
-test.each([
-  [false, { loss: 0.3, duplicate: 0.2, reorder: 0.4 }],
-  [true, { loss: 0.1, duplicate: 0.2, reorder: 0 }],
-])('with legacyDesigns %p, two calls for the same regions give %j', (legacyDesigns, expected) => {
-  const world = new World({ seed: 'test', legacyDesigns });
+test('two calls for the same regions are merged', () => {
+  const expected = { loss: 0.3, duplicate: 0.2, reorder: 0.4 };
+  const world = new World({ seed: 'test' });
   for (const region of ['eu', 'us', 'asia']) world.node(region, { actor: idle(), region });
   world.links({ regions: [{ between: ['eu', 'us'], loss: 0.1, duplicate: 0.2 }] });
   world.links({ regions: [{ between: ['us', 'eu'], loss: 0.3, reorder: 0.4 }] });
@@ -44,15 +42,13 @@ test.each([
 });
 
 test.each([
-  ['betweenZones', 'zone', false, 0.2],
-  ['betweenZones', 'zone', true, 0],
-  ['betweenRegions', 'region', false, 0.2],
-  ['betweenRegions', 'region', true, 0],
-])('a second %s (another %s, legacyDesigns %p) leaves duplicate at %p', (option, place, legacyDesigns, duplicate) => {
-  const world = new World({ seed: 'test', legacyDesigns });
+  ['betweenZones', 'zone'],
+  ['betweenRegions', 'region'],
+])('a second %s (another %s) keeps the fields that it omits', (option, place) => {
+  const world = new World({ seed: 'test' });
   for (const name of ['a', 'b']) world.node(name, { actor: idle(), [place]: name });
   world.links({ [option]: { loss: 0.1, duplicate: 0.2 } });
   world.links({ [option]: { loss: 0.3 } });
   world.links({ reorder: 0.4 });
-  expect(world.topology.law(...world.nodes)).toMatchObject({ loss: 0.3, duplicate, reorder: 0.4 });
+  expect(world.topology.law(...world.nodes)).toMatchObject({ loss: 0.3, duplicate: 0.2, reorder: 0.4 });
 });

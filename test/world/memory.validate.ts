@@ -11,7 +11,7 @@ import { makeFolder } from '../support/folders.ts';
  */
 const PROGRAM = `
   import { peakMemory } from './bench/base/memory.ts';
-  import { World, defineActor, runUntil, DEFAULT_LIMITS, exponential, ms } from './sim/index.ts';
+  import { World, defineActor, runUntil, DEFAULT_LIMITS, exponential, ms } from './sim/internal.ts';
   const world = new World({ seed: 'memory' });
   world.links({ latency: exponential({ mean: ms(1) }) });
   const refs = world.refs('n', 1000);

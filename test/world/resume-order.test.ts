@@ -90,10 +90,6 @@ describe('an actor', () => {
     expect(JSON.stringify(summary.fixedBySeed ?? [])).not.toContain('resume');
   });
 
-  test('resumes in the order of arrival with the behaviour of 0.8.0', () => {
-    expect(new Set(ordersOf({ faults: [PAUSE], behaviour: 8 }))).toEqual(new Set([ARRIVAL]));
-  });
-
   test('keeps its order if the pause moves, or another fault is removed', () => {
     const earlier = pause({ node: 'a', at: '1ms', for: '2ms' });
     const moved = pause({ id: 'gc', node: 'a', at: '80ms', for: '500ms' });
@@ -103,12 +99,6 @@ describe('an actor', () => {
   test('gets the same random values in both orders', () => {
     const samplesOf = (options) => statesOf(options).map(({ sample }) => sample);
     expect(samplesOf({ faults: [PAUSE] })).toEqual(samplesOf({}));
-  });
-
-  test('has the digest of 0.8.0 unless a timer has waited behind another event', () => {
-    const faults = [pause({ node: 'a', at: '150ms', for: '200ms' })];
-    for (const seed of SEEDS)
-      expect(run(scenario, { seed, faults }).digest).toBe(run(scenario, { seed, faults, behaviour: 8 }).digest);
   });
 });
 
@@ -124,40 +114,27 @@ describe.each([
   }
   const checks = () => [always('in time', (view) => view.state('a')?.outcome !== 'late')];
   const racing = scenarioOf(main, { ids: ['a', 'b'], checks });
-  const failuresOf = (options) =>
+  const failuresOf = () =>
     inOwnTurn(() =>
-      SEEDS.map((seed) => run(racing, { seed, faults: [PAUSE], ...options })).filter(
-        ({ status }) => status === 'violated',
-      ),
+      SEEDS.map((seed) => run(racing, { seed, faults: [PAUSE] })).filter(({ status }) => status === 'violated'),
     );
 
   test('loses for some seeds although its response has arrived, and the steps say why', async () => {
-    const failures = await failuresOf({});
+    const failures = await failuresOf();
     expect(failures.length).toBeGreaterThan(0);
     expect(failures.length).toBeLessThan(SEEDS.length);
     const { steps } = await inOwnTurn(() => explainFailure(racing, { result: failures[0] }));
     expect(steps.filter(({ text }) => text.includes('arrived during its pause'))).toHaveLength(1);
   });
-
-  test('never loses with the behaviour of 0.8.0', async () => {
-    expect(await failuresOf({ behaviour: 8 })).toEqual([]);
-  });
 });
 
-test.each([
-  [{}, ['response timer', 'timer response']],
-  [{ behaviour: 8 }, ['response timer']],
-])(
-  'with the options %j, a program resumes in the orders %j',
-  async (options, expected) => {
-    const programs = { a: { main: 'client.cjs' }, b: { main: 'server.cjs' } };
-    const faults = [pause({ id: 'gc', node: 'a', at: '1050ms', for: '1s' })];
-    const orders = new Set();
-    for (const seed of SEEDS.slice(0, 8)) {
-      const { lines } = await simulate('test/world/resume-order', programs, { seed, faults, ...options });
-      orders.add(lines('a').join(' '));
-    }
-    expect(orders).toEqual(new Set(expected));
-  },
-  60_000,
-);
+test('a program resumes in both orders', async () => {
+  const programs = { a: { main: 'client.cjs' }, b: { main: 'server.cjs' } };
+  const faults = [pause({ id: 'gc', node: 'a', at: '1050ms', for: '1s' })];
+  const orders = new Set();
+  for (const seed of SEEDS.slice(0, 8)) {
+    const { lines } = await simulate('test/world/resume-order', programs, { seed, faults });
+    orders.add(lines('a').join(' '));
+  }
+  expect(orders).toEqual(new Set(['response timer', 'timer response']));
+}, 60_000);

@@ -64,7 +64,6 @@ test.each([
   expect(outcomeOf([kill(long)])).toEqual(['reset', atOnce]);
   expect(outcomeOf([crashLoop({ ...long, every: s(5), down: s(4) })])).toEqual(['reset', atOnce]);
   expect(outcomeOf([crash(long)], { links: { resetOnCrash: true } })).toEqual(['reset', atOnce]);
-  expect(outcomeOf([crash(long)], { behaviour: 7 })).toEqual(['reset', atOnce]);
 });
 
 test('a machine that loses power after its process has ended falls silent', () => {

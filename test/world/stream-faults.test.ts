@@ -40,11 +40,8 @@ test('a stream delivers everything in order, and nothing during overlapping part
   fc.assert(property, { numRuns: 200 });
 });
 
-test.each([
-  [false, [1, 2]],
-  [true, [2, 1]],
-])('with legacyDesigns %p, a slow stream delivers %p after a short partition', (legacyDesigns, expected) => {
-  const world = new World({ seed: 'slow', legacyDesigns });
+test('a slow stream keeps its order after a short partition', () => {
+  const world = new World({ seed: 'slow' });
   world.links({ transport: 'stream', latency: { kind: 'constant', value: ms(300) } });
   const on = { put: (state, n) => void state.push(n) };
   const sink = world.node('sink', { actor: defineActor({ role: 'sink', init: () => [], on }) });
@@ -56,5 +53,5 @@ test.each([
   world.node('source', { actor });
   disturb(world, { kind: 'drop', at: ms(295), length: ms(10) });
   drive(world, s(5));
-  expect(world.named('sink').state).toEqual(expected);
+  expect(world.named('sink').state).toEqual([1, 2]);
 });

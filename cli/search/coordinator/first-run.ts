@@ -32,7 +32,7 @@ const PATIENCE = 10;
 
 /** Returns the lines to print. @throws Exit if the run of a Compose project reached nothing that a search could test. */
 function reportOf(run: FirstRun, { one }: SearchPlan): string[] {
-  const { verdicts, sessions = [], diagnostics = [] } = run;
+  const { verdicts, sessions = [], diagnostics } = run;
   const next = one.compose && nextStepLine(one.compose, run, dirname(one.file ?? ''));
   const problems = setUpProblemsOf(run).map(({ message }) => message);
   const isTested =

@@ -187,7 +187,7 @@ function runBaseline(loaded: Scenario, time: number): Baseline {
   const { seed, params } = setting;
   const { result } = attempt(timed, { seed, params, faults: [], sequences: 'explore' });
   if (result === undefined) return observer.observed;
-  const { nodes, verdicts, sessions = [], diagnostics = [], routeWarnings, explored = [] } = result;
+  const { nodes, verdicts, sessions = [], diagnostics, routeWarnings, explored = [] } = result;
   const run = { nodes, verdicts, sessions, diagnostics, explored, ...(routeWarnings && { routeWarnings }) };
   return { ...observer.observed, run, isCutShort };
 }

@@ -105,7 +105,7 @@ export function searchFaults(design: Scenario, most: number, report: (message: W
   const canFail = baseline.verdicts.length + (baseline.notApplicable?.length ?? 0) > brokenAnyway.length;
   const scenario = withLimits(design, baseline);
   const search = new DesignSearch(scenario, { seed, profile: RANDOM_FAULTS, freeze: false });
-  const harms = [...(baseline.diagnostics ?? [])];
+  const harms = [...baseline.diagnostics];
   let runs = 1;
   const countRun = (breaks?: string): false => {
     report({ kind: 'hunting', runs: ++runs, of: most, ...(breaks !== undefined && { breaks }) });
@@ -116,7 +116,7 @@ export function searchFaults(design: Scenario, most: number, report: (message: W
     if (trial.faults.length === 0) return { ...outcomeFrom(index, trial, { result: baseline }, false), violated: [] };
     countRun();
     const result = run(scenario, optionsOf(trial));
-    harms.push(...(result.diagnostics ?? []));
+    harms.push(...result.diagnostics);
     const ignored = search.stormAt(index) === undefined ? brokenAnyway : [...brokenAnyway, ...search.objectives];
     const outcome = outcomeFrom(index, trial, withoutExtensionEffects(scenario, trial, { result }), false);
     return { ...outcome, violated: outcome.violated.filter((check) => !ignored.includes(check)) };

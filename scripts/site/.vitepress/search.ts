@@ -19,7 +19,7 @@ function processTerm(term: string): string | null {
 /** Ranks explanations above the many short entries of the API, and both above the contents and internals. */
 function boostDocument(id: string): number {
   if (!id.includes('/docs/') || /\/architecture|\/docs\/#/.test(id)) return 0.3;
-  return /\/reference\/(api\/|models\/|checks|faults|scenarios|deprecated)/.test(id) ? 0.4 : 1;
+  return /\/reference\/(api\/|models\/|checks|faults|scenarios)/.test(id) ? 0.4 : 1;
 }
 
 export const search: DefaultTheme.LocalSearchOptions = {

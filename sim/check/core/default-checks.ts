@@ -25,8 +25,8 @@ export interface RouteWarning {
 /** The title of the default check of async nodes. */
 export const NO_OPERATION_HANGS = 'no operation waits forever';
 
-/** Repeats the run without checks, and returns its world. `prepare` can make it continue after its end. */
-export type Extend = (prepare: (world: World) => void) => World;
+/** Repeats the run without checks, and returns its world, unless it may not be repeated. `prepare` can make it continue after its end. */
+export type Extend = (prepare: (world: World) => void) => World | undefined;
 
 export interface DefaultChecks {
   /** Called when the run ends. A violation that must not fail the run is added to `warnings` instead. */
@@ -34,7 +34,7 @@ export interface DefaultChecks {
     view: RunView,
     hasOwnChecks: boolean,
     faultless: () => FaultlessRun | undefined,
-    extend: Extend | undefined,
+    extend: Extend,
   ): readonly Verdict[];
   /** Set if they do not check progress, so that the default recovery check is still needed. */
   readonly keepsRecoveryCheck?: boolean;
@@ -72,7 +72,7 @@ export function defaultVerdicts(
   view: RunView,
   own: readonly Check[],
   faultless: () => FaultlessRun | undefined,
-  extend: Extend | undefined,
+  extend: Extend,
 ): Iterable<Verdict> {
   const verdicts = new Map<string, Verdict>();
   for (const verdict of defaultChecksIn(world).flatMap((one) => one.finish(view, own.length > 0, faultless, extend)))

@@ -33,8 +33,6 @@ export interface ExplainedPrefix {
 export interface CallReference {
   /** The id of the request whose handler made the calls, and perhaps that of a successful request for comparison. */
   readonly operations?: readonly number[];
-  /** The name of the call, such as `INSERT INTO users`. */
-  readonly call?: string;
   /** The machines between which the calls ran. `from` can have the port of one connection: `api:33012`. `key` selects the writes of one key. */
   readonly link?: { readonly from: string; readonly to: string; readonly key?: string };
 }

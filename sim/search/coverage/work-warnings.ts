@@ -11,7 +11,7 @@ export interface WorkWarning extends Warning {
   readonly schedule: readonly unknown[];
 }
 
-export const workWarningsOf = ({ diagnostics = [], seed, schedule }: RunResult, index: number): WorkWarning[] =>
+export const workWarningsOf = ({ diagnostics, seed, schedule }: RunResult, index: number): WorkWarning[] =>
   onePerSubject(diagnostics.filter(isAboutWork)).map(({ code, subject, message, cause }) => ({
     ...warning(code, subject, message, cause),
     count: 1,

@@ -81,8 +81,7 @@ export class Neighbourhood extends SearchSpace {
   }
 
   override inputsAt(index: number): Omit<Trial, 'faults'> {
-    // A fix may need fields that a legacy design ignores, or timers that an earlier release dropped.
-    const { operations, director: _, legacyDesigns: _legacy, behaviour: _old, ...exact } = replayOptionsOf(this.repro);
+    const { operations, director: _, ...exact } = replayOptionsOf(this.repro);
     const { sequences } = exact;
     // The limits of an older repro can stop workers, and would then fail after a fix too.
     const limited = operations && (this.repro.finding ? operations : { ...operations, keepsJobs: true });

@@ -156,7 +156,7 @@ export class RegressionTests {
 
   private flawOf(trial: Trial): string | undefined {
     const attempt = this.runs.confirmed(trial);
-    if (attempt.result?.diagnostics?.some(({ code }) => code === SKIPPED_CHECK)) return SKIPS_CHECK;
+    if (attempt.result?.diagnostics.some(({ code }) => code === SKIPPED_CHECK)) return SKIPS_CHECK;
     return undecidedIn(attempt, this.evaluation.safetyOnly ?? false).length > 0 ? UNDECIDED : undefined;
   }
 

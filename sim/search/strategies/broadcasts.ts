@@ -2,7 +2,7 @@
 import { valueAt } from '../../base/collections.ts';
 import { uncounted } from '../../run/counting-runs.ts';
 import { pilotRun } from '../../run/pilot.ts';
-import type { RunOptions } from '../../run/run.ts';
+import type { RunOptions } from '../../run/run-options.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import type { Node } from '../../world/node.ts';
 import type { NodeStep } from '../../world/steps.ts';

@@ -174,8 +174,7 @@ export class CutOff {
     faults: readonly Fault[],
     change: (declared: readonly Check[]) => readonly Check[],
   ): readonly Verdict[] {
-    const { review: _, ...scenario } = this.run.scenario;
-    return this.run.repeat({ ...scenario, recovery: false, checks: (built) => change(scenario.checks(built)) }, faults);
+    return this.run.rerun({ faults, checks: change })?.verdicts ?? [];
   }
 }
 

@@ -19,7 +19,8 @@ import { isolate, partitionPartial } from '../../faults/constructors/partition.t
 import type { Fault, FaultKind } from '../../faults/core/fault.ts';
 import { renamedTargets } from '../../faults/inject/step-match.ts';
 import { callersOf } from '../../faults/nemesis/dependencies.ts';
-import type { FinishedRun, Scenario } from '../../run/scenario.ts';
+import type { RunResult } from '../../run/result.ts';
+import type { FinishedRun } from '../../run/scenario.ts';
 import { CutOff, isCrashLoop, withoutCutOffs } from './cut-off-minority.ts';
 import type { StandIns } from './stand-in-views.ts';
 import { cutsLinks, linksCutBy, type Layout } from './total-outage.ts';
@@ -122,13 +123,12 @@ class PartialFailure {
 
   /** Repeats the run with other faults in the place of the permanent ones. */
   private verdictWith(replacements: readonly Fault[], { name }: Check): Verdict | undefined {
-    const scenario: Scenario = {
-      ...this.run.scenario,
-      review: (all, run) => withoutCutOffs(all, run, this.layout.nodes),
-    };
-    const verdicts = valueAt(this.repeats, JSON.stringify(replacements), () =>
-      this.run.repeat(scenario, this.cutOff.replacedBy(replacements)),
-    );
+    const repeated = (): RunResult | undefined =>
+      this.run.rerun({
+        faults: this.cutOff.replacedBy(replacements),
+        review: (all, run) => withoutCutOffs(all, run, this.layout.nodes),
+      });
+    const verdicts = valueAt(this.repeats, JSON.stringify(replacements), () => repeated()?.verdicts ?? []);
     return verdicts.find(({ check }) => check === name);
   }
 }

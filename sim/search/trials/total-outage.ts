@@ -168,7 +168,6 @@ export function withoutTotalOutages(
   run: FinishedRun,
   layout: Layout,
 ): readonly Verdict[] {
-  const { review: _, ...scenario } = run.scenario;
   const repeats = new Map<string, readonly Verdict[]>();
   let staysDown: boolean | undefined;
   return verdicts.map((verdict) => {
@@ -181,8 +180,10 @@ export function withoutTotalOutages(
     const [reason] = outages.values();
     if (reason === undefined) return verdict;
     const others = run.faults.filter((fault) => !outages.has(fault));
-    const repeated = valueAt(repeats, others.map(({ id }) => id).join(), () =>
-      run.repeat({ ...scenario, recovery: false }, others),
+    const repeated = valueAt(
+      repeats,
+      others.map(({ id }) => id).join(),
+      () => run.rerun({ faults: others, checks: (declared) => declared })?.verdicts ?? [],
     );
     const isMet = repeated.some(({ check, status }) => check === verdict.check && status !== 'violated');
     if (!isMet || (staysDown ??= run.staysDown())) return verdict;

@@ -1,5 +1,4 @@
 /** All inputs of one run of a search, as plain data. */
-import { legacyFlagsOf, type LegacyFlags } from '../../base/behaviour.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Status, Verdict } from '../../check/core/verdict.ts';
@@ -8,7 +7,8 @@ import { canonicalJson } from '../../base/json.ts';
 import type { RunResult } from '../../run/result.ts';
 import { uncounted } from '../../run/counting-runs.ts';
 import { LastingStateError, watchLastingState } from '../../run/lasting-state.ts';
-import { run, type RunOptions } from '../../run/run.ts';
+import { run } from '../../run/run.ts';
+import type { RunOptions } from '../../run/run-options.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import type { OperationLimits } from '../../world/operation-limits.ts';
 import { brokenCheck, ENDS_WITHOUT_ERROR } from '../../run/aborted-run.ts';
@@ -16,14 +16,12 @@ import { brokenCheck, ENDS_WITHOUT_ERROR } from '../../run/aborted-run.ts';
 export { ENDS_WITHOUT_ERROR };
 
 /** The seed, parameters and faults that determine one run. */
-export interface Trial extends LegacyFlags {
+export interface Trial {
   readonly seed: string;
   readonly params: Readonly<Record<string, unknown>>;
   readonly faults: FaultSchedule;
   /** Set if network latencies are fixed at their means. */
   readonly noise?: 'nominal';
-  /** Set if the run uses the random streams of version 0.1.0. */
-  readonly streams?: 1;
   /** The request sequences that the load replays. If absent, the scenario chooses them by the seed. */
   readonly sequences?: NonNullable<RunOptions['sequences']>;
   /** The experiment that the load performs. */
@@ -52,19 +50,15 @@ export const optionsOf = ({
   params,
   faults,
   noise,
-  streams,
   sequences,
   experiment,
   limited,
   owedFrom,
-  ...flags
 }: Trial): RunOptions => ({
   seed,
   params,
   faults,
   ...(noise === undefined ? {} : { noise }),
-  ...(streams === undefined ? {} : { streams }),
-  ...legacyFlagsOf(flags),
   ...(sequences && { sequences }),
   ...(experiment && { experiment }),
   ...(limited === undefined ? {} : { operations: limited }),

@@ -24,8 +24,8 @@ const ACTOR_FIELDS = [
   'process',
 ];
 
-/** The deprecated and internal fields, which errors do not suggest. */
-const UNLISTED_FIELDS = ['doors', 'books', 'upkeep', 'vocabulary'];
+/** An internal field, which errors do not suggest. */
+const UNLISTED_FIELD = 'vocabulary';
 
 type Handlers = Readonly<Record<string, unknown>>;
 
@@ -41,7 +41,7 @@ export function checkActor(value: unknown): void {
   }
   const where = `actor ${actor['role']}`;
   for (const field of Object.keys(actor)) {
-    if (!ACTOR_FIELDS.includes(field) && !UNLISTED_FIELDS.includes(field))
+    if (!ACTOR_FIELDS.includes(field) && field !== UNLISTED_FIELD)
       rejectUnknownFields({ [field]: actor[field] }, ACTOR_FIELDS, where);
   }
   const { init, recover, start, faultPoints = [] } = actor;
@@ -51,7 +51,7 @@ export function checkActor(value: unknown): void {
   const on = handlersIn('on');
   const flows = handlersIn('flows');
   const timers = handlersIn('timers');
-  const optionalFlows = { ...handlersIn('optionalFlows'), ...handlersIn('doors') };
+  const optionalFlows = handlersIn('optionalFlows');
   for (const steps of [{ init, recover, start } as Handlers, on, timers]) {
     for (const name of Object.keys(steps)) {
       if (steps[name] === undefined || kindOf(steps[name]) === 'Function') continue;

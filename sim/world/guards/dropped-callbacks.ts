@@ -3,7 +3,6 @@ import { isObject } from '../../base/objects.ts';
 import { sourceLine } from '../../base/source-line.ts';
 import { ms, type Micros } from '../../base/time.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
-import { DISPOSE } from '../host/timer.ts';
 import { OutsidePromises } from './outside-promises.ts';
 import type { SimulatedHost } from '../host/simulated-host.ts';
 
@@ -174,7 +173,7 @@ export class DroppedCallbacks {
   /** Cancels one of the host's timers. Returns false if `handle` is none that was set during the run. */
   cancelHostTimer(handle: unknown): boolean {
     if (!isObject(handle) || !this.possible.delete(handle)) return false;
-    (handle as Partial<Record<symbol, () => void>>)[DISPOSE]?.();
+    (handle as Partial<Disposable>)[Symbol.dispose]?.();
     return true;
   }
 

@@ -1,5 +1,4 @@
 /** The host's clocks, which show virtual time during a run. */
-import { hasChange } from '../../base/behaviour.ts';
 import { withUtcMark } from '../../base/local-time.ts';
 import { callingStub, type HostFunction, type Owner, type Replacement, type Substitute } from './functions.ts';
 import type { SimulatedHost } from './simulated-host.ts';
@@ -28,8 +27,7 @@ const hrtime: Substitute = (host, args, original) => {
  * In Node the result is never 0, which libraries such as lru-cache take for a missing time. The smallest positive number
  * leaves every difference exact.
  */
-const performanceNow: Substitute = (host) =>
-  host.monotonic / 1_000 || (hasChange(host.world.behaviour, 'positivePerformanceNow') ? Number.MIN_VALUE : 0);
+const performanceNow: Substitute = (host) => host.monotonic / 1_000 || Number.MIN_VALUE;
 
 const inUtc = (text: string): string => withUtcMark(text) ?? text;
 

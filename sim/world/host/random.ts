@@ -1,5 +1,4 @@
 /** The host's sources of randomness, which follow the seed during a run. */
-import { hasChange } from '../../base/behaviour.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import { callingStub, type Owner, type Replacement, type Substitute } from './functions.ts';
 import { startTimer } from './timers.ts';
@@ -29,11 +28,10 @@ function below(random: RandomStream, range: number): number {
   }
 }
 
-const randomInt: Substitute = ({ random, world }, args, original) => {
+const randomInt: Substitute = ({ random }, args, original) => {
   original(...args);
   const [min, max] = (args[1] === undefined ? [0, args[0]] : args) as [number, number];
-  const range = max - min;
-  return min + (hasChange(world.behaviour, 'randomLowBits') ? below(random, range) : Math.floor(random.next() * range));
+  return min + below(random, max - min);
 };
 
 const randomFillSync: Substitute = (host, args, original) => filled(host, original(...args), args[1], args[2]);
@@ -64,9 +62,7 @@ const randomUUIDv7 = seeded('crypto.randomUUIDv7', ({ random, unixMs }) => {
 });
 
 /** Returns a number with 52 random bits, as V8 does. */
-const fraction: Substitute = (host) =>
-  host.random.next() +
-  (hasChange(host.world.behaviour, 'randomLowBits') ? (host.lowBits.uint32() >>> 12) * 2 ** -52 : 0);
+const fraction: Substitute = (host) => host.random.next() + (host.lowBits.uint32() >>> 12) * 2 ** -52;
 
 const fill: Substitute = (host, args, original, self) => filled(host, Reflect.apply(original, self, args));
 

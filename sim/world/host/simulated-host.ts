@@ -2,7 +2,6 @@
  * The time and randomness that ordinary code gets during a run. A handler gets those of its node. Other code, such as `build`
  * or a check that reads a library's object, gets true time and a separate stream.
  */
-import { hasChange } from '../../base/behaviour.ts';
 import { valueAt } from '../../base/collections.ts';
 import { sourceLines } from '../../base/source-line.ts';
 import { ms, type Micros } from '../../base/time.ts';
@@ -113,7 +112,7 @@ export class SimulatedHost {
     const { node, world } = this;
     const start = node === undefined ? this.lastRead?.clock.start.at : node.clock.start.monotonic;
     const reading = (node?.clock.monotonic ?? world.now) + this.leadOf(node);
-    return Math.floor(reading - (hasChange(world.behaviour, 'restartingHostClocks') ? (start ?? 0) : 0));
+    return Math.floor(reading - (start ?? 0));
   }
 
   /** The wall-clock time at which `monotonic` was 0, in milliseconds since 1970. */

@@ -12,9 +12,6 @@ import type { SimulatedHost } from './simulated-host.ts';
 
 export type TimerKind = 'setTimeout' | 'setInterval' | 'setImmediate';
 
-/** Node 20 defines `Symbol.dispose` only in its main realm, and a test runner may use another. */
-export const DISPOSE: symbol = Symbol.dispose ?? Symbol.for('nodejs.dispose');
-
 /** One period of a node's timer. */
 export class TimerWait extends SleepOp {
   /** The function that has set the timer. A recorded run adds the place of that call. */
@@ -115,7 +112,7 @@ export class HostTimer {
 
   // A method would be in the published types, and a user's compiler may not know its symbol.
   static {
-    Object.defineProperty(this.prototype, DISPOSE, {
+    Object.defineProperty(this.prototype, Symbol.dispose, {
       value(this: HostTimer): void {
         this.close();
       },

@@ -1,5 +1,4 @@
 /** The host's functions that take a callback. A node's timers run in the simulation, and other callbacks are noted. */
-import { hasChange } from '../../base/behaviour.ts';
 import { isObject } from '../../base/objects.ts';
 import { standIns } from '../../base/stand-ins.ts';
 import { ms, type Micros } from '../../base/time.ts';
@@ -9,9 +8,6 @@ import type { SimulatedHost } from './simulated-host.ts';
 
 /** A turn of the event loop takes some time, so that a loop of immediates can wait for the clock. */
 const IMMEDIATE: Micros = 10;
-
-const AS_BEFORE =
-  'this run behaves like an earlier release, which had no such timers. Run or search the scenario again';
 
 /** As in Node, a delay is a whole number of milliseconds, and 1 if it is out of range. */
 function delayOf(given: unknown): Micros {
@@ -30,13 +26,10 @@ export function startTimer(host: SimulatedHost, kind: TimerKind, [callback, ...r
   }
   const delay = kind === 'setImmediate' ? IMMEDIATE : delayOf(rest.shift());
   const context = host.AsyncResource && new host.AsyncResource(kind);
-  const timer = new HostTimer(host, kind, delay, function () {
+  return new HostTimer(host, kind, delay, function () {
     if (context === undefined) Reflect.apply(callback, this, rest);
     else context.runInAsyncScope(callback, this, ...rest);
   });
-  if (hasChange(host.world.behaviour, 'hostTimers')) return timer;
-  host.dropped.note(`${kind}()`, AS_BEFORE);
-  return timer.close();
 }
 
 /**

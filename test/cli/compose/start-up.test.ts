@@ -57,7 +57,7 @@ test.each([
 ])('the suggested settings have only the variables of an error that need a value, if some %s', (_, message, names) => {
   const folder = project({ '.env.example': 'MAIL_HOST=\nCUP_SIZE=large' });
   const verdicts = [{ check: 'api starts', scope: 'api', status: 'undecided', reason: 'start-up-failed', message }];
-  const line = nextStepLine(planIn(folder), { nodes: [], verdicts } as never, folder);
+  const line = nextStepLine(planIn(folder), { nodes: [], diagnostics: [], verdicts } as never, folder);
   const settings = parse(/x-orrery: (.*)/.exec(line)?.[1] ?? '{}');
   expect(Object.keys(settings.services?.api.environment ?? {})).toEqual(names);
 });
@@ -71,7 +71,7 @@ test.each([
 ])('after "Cannot find %s", the package to install is %s', (error, name) => {
   const folder = project({ 'src/cup.js': '', 'node_modules/kettle/index.js': '' });
   const verdicts = [{ scope: 'api', status: 'undecided', reason: 'start-up-failed', message: `Cannot find ${error}` }];
-  const line = nextStepLine(planIn(folder), { nodes: [], verdicts } as never, folder);
+  const line = nextStepLine(planIn(folder), { nodes: [], diagnostics: [], verdicts } as never, folder);
   expect(/install the package ([^\s,]+)/.exec(line)?.[1]).toBe(name);
 });
 
@@ -93,7 +93,7 @@ test("a program's alias and files are not reported as unknown attributes", () =>
 describe('an OpenAPI document that is no file', () => {
   const adviceIn = (folder, document?) => {
     const sessions = [{ load: 'users', document, advice: document === undefined ? ['list steps'] : [] }];
-    return nextStepLine(planIn(folder), { nodes: [], verdicts: [], sessions } as never, folder);
+    return nextStepLine(planIn(folder), { nodes: [], diagnostics: [], verdicts: [], sessions } as never, folder);
   };
 
   test.each([

@@ -14,18 +14,22 @@ checks: { availability: 50% }`,
     'design',
   );
 const warningsOf = (options: string, params = {}) =>
-  run(scenarioOf(parse(options).design), { seed: '1', params }).warnings;
+  run(scenarioOf(parse(options).design), { seed: '1', params }).diagnostics;
 const PATH = 'components.api.calls.auth.backoff';
 
 describe('an option without effect', () => {
   test('is a warning with a place, and the design runs', () => {
     expect(parse('backoff: 1s')).toMatchObject({ problems: [], warnings: [{ line: 5, path: PATH }] });
-    expect(warningsOf('backoff: 1s')).toEqual([expect.stringContaining(`line 5, ${PATH}`)]);
+    expect(warningsOf('backoff: 1s')).toMatchObject([
+      { subject: PATH, message: expect.stringContaining(`line 5, ${PATH}`) },
+    ]);
   });
 
   test('is evaluated with the parameters of the run', () => {
     expect(warningsOf('backoff: 1s', { 'api.auth.retries': '2' })).toEqual([]);
-    expect(warningsOf('', { 'api.auth.backoff': '1s' })).toEqual([expect.stringContaining(PATH)]);
+    expect(warningsOf('', { 'api.auth.backoff': '1s' })).toMatchObject([
+      { code: 'ineffective-setting', subject: PATH },
+    ]);
   });
 
   test('is not reported if it serves another variant', () => {
@@ -43,7 +47,7 @@ test.each([
   [{ duration: '2s', 'users.until': '1.9s' }, []],
   [{ duration: '2.5s' }, []],
 ])('with %j, the clients without time for a request are %j', (params, subjects) => {
-  const { diagnostics = [] } = run(scenarioOf(parse('').design), { seed: '1', params });
+  const { diagnostics } = run(scenarioOf(parse('').design), { seed: '1', params });
   expect(diagnostics.filter(({ code }) => code === 'ineffective-setting').map(({ subject }) => subject)).toEqual(
     subjects,
   );

@@ -29,7 +29,7 @@ oneIn(2, [
 ])('after %s, the ledger is the same with and without the history @slow', (_name, store, fault, isHarmless) => {
   const text = shop(store, `faults: [{ ${fault}, at: 7s, for: 3s }]\nchecks: [availability >= 1%]`);
   const [kept, auto] = ['keep', 'auto'].map((history) => runDesign(text, { history }));
-  expect([auto.ledger, auto.warnings]).toEqual([kept.ledger, kept.warnings]);
+  expect([auto.ledger, auto.diagnostics]).toEqual([kept.ledger, kept.diagnostics]);
   expect(kept.ledger.every(({ lost }) => lost === 0)).toBe(isHarmless);
   // Only a loss makes the run start again with its history.
   expect(auto.tallies !== undefined).toBe(isHarmless);
@@ -133,9 +133,9 @@ checks: [availability >= 1%]`;
       },
     });
     const audits = ({ ledger }) => [ledger, reader(ledger)];
-    const { ledger, warnings, tallies } = run({ ...scenario, audits }, { seed: '1', history });
+    const { ledger, diagnostics, tallies } = run({ ...scenario, audits }, { seed: '1', history });
     const { balance } = read();
-    return { report: [ledger, warnings, balance.acknowledged], warnings, tallies, kept: balance.items.length };
+    return { report: [ledger, diagnostics, balance.acknowledged], diagnostics, tallies, kept: balance.items.length };
   }
 
   test.each([
@@ -149,7 +149,9 @@ checks: [availability >= 1%]`;
   ])('%s, the ledger counts them and keeps only a few @slow', (_name, design, warning) => {
     const [whole, auto] = ['keep', 'auto'].map((history) => outcomeOf(design, history));
     expect(auto.report).toEqual(whole.report);
-    expect(auto.warnings).toContainEqual(expect.stringMatching(warning));
+    expect(auto.diagnostics).toContainEqual(
+      expect.objectContaining({ code: 'half-done-work', message: expect.stringMatching(warning) }),
+    );
     expect(auto.tallies).toBeDefined();
     expect(auto.kept).toBeLessThan(3_000);
   });
@@ -157,6 +159,6 @@ checks: [availability >= 1%]`;
   test('work that continues long after its request has failed is not reported as half done @slow', () => {
     const design = text('{ a: {}, b: { timeout: 100ms, retries: 1, backoff: 14s } }', '{ crash: b, at: 1s, for: 1s }');
     const [whole, auto] = ['keep', 'auto'].map((history) => runDesign(design, { history, reruns: false }));
-    expect([auto.ledger, auto.warnings]).toEqual([whole.ledger, whole.warnings]);
+    expect([auto.ledger, auto.diagnostics]).toEqual([whole.ledger, whole.diagnostics]);
   });
 });

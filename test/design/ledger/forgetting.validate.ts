@@ -14,7 +14,7 @@ test('generated designs give the same reports with and without their history', (
     const users = { ...design.components.users, rate: RATE };
     const text = textOf({ ...design, components: { ...design.components, users } });
     const [kept, auto] = ['keep', 'auto'].map((history) => runDesign(text, { history, reruns: false }));
-    const report = ({ ledger, verdicts, warnings }) => ({ text, ledger, verdicts, warnings });
+    const report = ({ ledger, verdicts, diagnostics }) => ({ text, ledger, verdicts, diagnostics });
     expect(report(auto)).toEqual(report(kept));
     if (auto.tallies !== undefined) dropped++;
   }

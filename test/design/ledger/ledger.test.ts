@@ -40,7 +40,7 @@ describe('a message that uses up its attempts', () => {
         done: processed,
         lost: successes(result) - processed,
       });
-    expect(result.warnings).toEqual([]);
+    expect(result.diagnostics).toEqual([]);
     const { rows, notes } = ledgerTable(summariseRun(result));
     expect(rows.map((cells) => cells.slice(1).map(Number))).toEqual(
       result.ledger.map((row) => [row.acknowledged, row.done, row.lost]),
@@ -51,7 +51,9 @@ describe('a message that uses up its attempts', () => {
   test('causes one warning if no check covers it', () => {
     const result = simulate(parts(), UP, OUTAGE);
     expect(result.status).toBe('held');
-    expect(result.warnings).toEqual([expect.stringContaining(String(rowOf(result, 'db').lost))]);
+    expect(result.diagnostics).toMatchObject([
+      { code: 'lost-work', subject: 'front', message: expect.stringContaining(String(rowOf(result, 'db').lost)) },
+    ]);
   });
 
   test('is kept by a dead-letter queue', () => {
@@ -181,20 +183,25 @@ describe('pending work is an excuse', () => {
     ['jobs that a short outage has failed', 'calls: db', OUTAGE],
   ])('for %s', (_name, work, faults) => {
     const result = simulate([...parts(work), DB], MESSAGES, faults, 12);
-    expect([result.status, result.warnings]).toEqual(['held', []]);
+    expect([result.status, result.diagnostics]).toEqual(['held', []]);
     expect(result.verdicts[0].pending).toBeGreaterThan(0);
   });
 
   test.each([
-    ['workers at half the rate', 'latency: 100ms', ''],
-    ['a destroyed worker', 'latency: 1ms', '{ destroy: work, at: 4s }'],
-    ['a worker that is cut off', 'latency: 1ms', '{ isolate: work, at: 4s }'],
-    ['poison messages that will be dropped', 'poison messages: 5%', ''],
-    ['jobs whose store never returns', 'calls: db', '{ crash: db, at: 4s }'],
-  ])('but not for %s', (_name, work, faults) => {
+    ['workers at half the rate', 'latency: 100ms', '', { code: 'overload' }],
+    [
+      'a destroyed worker',
+      'latency: 1ms',
+      '{ destroy: work, at: 4s }',
+      { code: 'stuck-work', cause: 'consumers-down' },
+    ],
+    ['a worker that is cut off', 'latency: 1ms', '{ isolate: work, at: 4s }', { code: 'overload' }],
+    ['poison messages that will be dropped', 'poison messages: 5%', '', { code: 'stuck-work', cause: 'failing-jobs' }],
+    ['jobs whose store never returns', 'calls: db', '{ crash: db, at: 4s }', { code: 'overload' }],
+  ])('but not for %s', (_name, work, faults, warning) => {
     expect(simulate([...parts(work), DB], MESSAGES, faults, 12).status).toBe('undecided');
-    expect(simulate([...parts(work), DB], UP, faults, 12).warnings).toContainEqual(
-      expect.stringContaining('may never be done'),
+    expect(simulate([...parts(work), DB], UP, faults, 12).diagnostics).toContainEqual(
+      expect.objectContaining({ ...warning, subject: 'front' }),
     );
   });
 

@@ -153,7 +153,7 @@ const LAWS: Record<string, (draft: Draft) => void> = {
     const before = outcomes(d.run());
     d.components[first!]!['priority'] = d.pick('critical', 'low');
     const result = d.run();
-    expect(result.warnings.some((text) => text.includes('.priority'))).toBe(outcomes(result) === before);
+    expect(result.diagnostics.some(({ subject }) => subject.endsWith('.priority'))).toBe(outcomes(result) === before);
   },
 
   'ejected backends get requests only in panic mode'(d) {
@@ -191,7 +191,9 @@ const LAWS: Record<string, (draft: Draft) => void> = {
     d.components[release]!['at'] = 'never';
     Object.assign(d.components[name]!, fields);
     const result = d.run();
-    expect(result.warnings.some((text) => text.includes(`${name}.${Object.keys(fields)[0]}`))).toBe(time > 3);
+    expect(result.diagnostics.some(({ subject }) => subject.includes(`${name}.${Object.keys(fields)[0]}`))).toBe(
+      time > 3,
+    );
     expect(time > 3 || successRate(result) < 1).toBe(true);
   },
 

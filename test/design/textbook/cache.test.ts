@@ -52,7 +52,7 @@ test.each(['type: sql database', 'type: kv store, shards: 2, replicas: 1', 'type
     ).toEqual(BOTH_WAYS);
     expect(simulate(text('write back', '', 'writes: never lost, reads: never stale'))).toMatchObject({
       status: 'held',
-      warnings: [],
+      diagnostics: [],
     });
   },
 );
@@ -116,10 +116,12 @@ test('unflushed writes are pending, and at risk while the store is cut off', () 
   const result = (lasts, checks = 'writes: never lost') =>
     simulate(cached('through', 'write policy: write back', { faults: `{ isolate: db, at: 3s${lasts} }`, checks }));
   expect(['', ', for: 1s'].map((lasts) => result(lasts).status)).toEqual(['undecided', 'held']);
-  const { ledger, warnings } = result('', 'availability: 50%');
+  const { ledger, diagnostics } = result('', 'availability: 50%');
   expect(ledger[0].pending).toBeGreaterThan(ledger[0].done);
   expect(ledger[0].done).toBeGreaterThan(0);
-  expect(warnings).toContainEqual(expect.stringContaining('flushes of redis'));
+  expect(diagnostics).toContainEqual(
+    expect.objectContaining({ code: 'stuck-work', subject: 'redis', cause: 'stalled' }),
+  );
 });
 
 test('leases prevent a stale refill, and single flight does not', () => {

@@ -192,7 +192,7 @@ describe('consumer groups', () => {
     const actions = '{ scale: group, to: 2, at: 2s }, { scale: group, to: 1, at: 7s }';
     const checks = 'effects: exactly once, consumer lag: < 4s';
     const result = simulate(design({ seconds: 14, calls, group: 'service time: 50ms', actions, checks }));
-    expect(result).toMatchObject({ status: 'held', warnings: [] });
+    expect(result).toMatchObject({ status: 'held', diagnostics: [] });
     expect(total(result, 'group.2', 'consumed')).toBeGreaterThan(5);
     expect(total(result, 'group.2', 'consumed')).toBeLessThan(35);
   });
@@ -211,7 +211,7 @@ describe('consumer groups', () => {
     const group = 'poison: 20%, max attempts: 2, dead letter queue: dead';
     const options = { calls, group, users: 'rate: 10/s, until: 4s', more: `dead: { type: ${type} }` };
     const result = simulate(design({ ...options, checks: `effects: exactly once, ${KEPT}` }));
-    expect(result).toMatchObject({ status: 'held', warnings: [] });
+    expect(result).toMatchObject({ status: 'held', diagnostics: [] });
     expect(statusOf(design({ ...options, faults: `{ destroy: ${holder}, at: 6s }` }))).toBe('violated');
   });
 

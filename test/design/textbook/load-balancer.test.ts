@@ -55,7 +55,7 @@ checks: { writes: never lost, availability: 90% }`);
   const orders = result('none').operations.filter(({ endpoint }) => endpoint === 'order').length;
   expect(result('none').ledger[0].done).toBeLessThan(orders);
   for (const routes of ['{ order: orders, find: search }', '{ order: orders }'])
-    expect(result(routes)).toMatchObject({ status: 'held', warnings: [], ledger: [{ done: orders }] });
+    expect(result(routes)).toMatchObject({ status: 'held', diagnostics: [], ledger: [{ done: orders }] });
 });
 
 test('a weight or a route must name a backend', () => {
@@ -69,7 +69,7 @@ test.each(['least connections', 'power of two choices'])(
     const idle = { big: 'instances: 3, service time: 10us', small: 'service time: 10us' };
     expect(Math.abs(shareOfSmall(`policy: ${policy}, weights: { big: 9, small: 1 }`, idle) - 0.1)).toBeLessThan(0.03);
     const warningsOf = (weights) =>
-      simulate(balanced(`policy: ${policy}, weights: ${weights}`, { users: 'until: 2s' })).warnings.length;
+      simulate(balanced(`policy: ${policy}, weights: ${weights}`, { users: 'until: 2s' })).diagnostics.length;
     expect(['{ big: 90%, small: 10% }', '{ big: 9, small: 1 }'].map(warningsOf)).toEqual([1, 0]);
   },
 );
@@ -89,7 +89,7 @@ components:
   lb: { type: load balancer, policy: ${policy}, calls: api }
   api: { type: server, instances: 3 }
 checks: { availability: 50% }`);
-    return [[1, 2, 3].filter((n) => total(result, `api.${n}`, 'served') > 0).length, result.warnings.length];
+    return [[1, 2, 3].filter((n) => total(result, `api.${n}`, 'served') > 0).length, result.diagnostics.length];
   };
   expect(outcomeOf('users: 30, keys: 1')).toEqual([3, 0]);
   expect(outcomeOf('users: 1, think time: 50ms')).toEqual([1, 0]);

@@ -30,7 +30,7 @@ test('every group gets every message, in order, although a store fails', () => {
     }),
   );
   const done = total(result, 'topic', 'published');
-  expect(result).toMatchObject({ status: 'held', warnings: [], ledger: [{ done }, { done }, { done }] });
+  expect(result).toMatchObject({ status: 'held', diagnostics: [], ledger: [{ done }, { done }, { done }] });
 });
 
 test('a crash loses messages that were committed first, and repeats those that were not', () => {

@@ -80,7 +80,7 @@ test('a limit per user follows the users of a closed loop, and the keys of an op
 
 test('a limit per endpoint or client warns if there is only one', () => {
   const warns = (per, users) =>
-    simulate(limited(`per: ${per}`, { users })).warnings.some((one) => one.includes('gate.per'));
+    simulate(limited(`per: ${per}`, { users })).diagnostics.some(({ subject }) => subject === 'components.gate.per');
   expect([warns('endpoint', 'rate: 5/s'), warns('client', 'users: 5')]).toEqual([true, true]);
   expect(warns('endpoint', 'rate: 5/s, endpoints: { a: 50%, b: 50% }')).toBe(false);
 });

@@ -12,7 +12,7 @@ components:
 faults: [${faults}]
 checks: { availability: 95% }`;
   expect(['{ crash: geo, at: 2s, for: 3s }', ''].map(text).map(statusOf)).toEqual(BOTH_WAYS);
-  expect(simulate(text(''))).toMatchObject({ warnings: [], ledger: [{ component: 'trips', lost: 0 }] });
+  expect(simulate(text(''))).toMatchObject({ diagnostics: [], ledger: [{ component: 'trips', lost: 0 }] });
 });
 
 const boxOffice = (fields, stock = 50) => `
@@ -29,7 +29,11 @@ const SEATS = '{ seats: { expected rejection: sold out } }';
 test('"sold out" is an error unless it is expected, and then ends its request', () => {
   expect(statusOf(boxOffice('calls: [seats, bank]'))).toBe('violated');
   const result = simulate(boxOffice(`calls: [${SEATS}, bank]`));
-  expect(result).toMatchObject({ status: 'held', warnings: [], ledger: [{ acknowledged: 50 }, { acknowledged: 50 }] });
+  expect(result).toMatchObject({
+    status: 'held',
+    diagnostics: [],
+    ledger: [{ acknowledged: 50 }, { acknowledged: 50 }],
+  });
   expect(total(result, 'api', 'declined')).toBe(result.operations.length - 50);
 });
 

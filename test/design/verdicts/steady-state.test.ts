@@ -134,7 +134,7 @@ describe('a release', () => {
   test('that has replaced only some instances is undecided if the rest would do harm @slow', () => {
     const server = 'startup time: 7s, drain: 1s';
     expect(statuses(release(server, `${SURGE}, error rate: 20%`)).availability).toBe('undecided');
-    expect(release(server, SURGE)).toMatchObject({ status: 'held', warnings: [] });
+    expect(release(server, SURGE)).toMatchObject({ status: 'held', diagnostics: [] });
   });
 
   test('is undecided if it cannot be run to its end', () => {
@@ -154,11 +154,13 @@ test.each([
   ['availability: 99%', undefined],
   ['availability: 100%', undefined],
 ])('300 requests for %s need %s', (check, needed) => {
-  const { warnings, status } = runDesign(
+  const { diagnostics, status } = runDesign(
     design('30/s', ['front: { type: server, error rate: 0.001% }'], `checks: { ${check} }`),
   );
   expect(status).toBe('held');
-  expect(warnings).toEqual(needed === undefined ? [] : [expect.stringMatching(new RegExp(` ${needed}$`))]);
+  expect(diagnostics).toMatchObject(
+    needed === undefined ? [] : [{ code: 'short-run', message: expect.stringMatching(new RegExp(` ${needed}$`)) }],
+  );
 });
 
 test.each([
@@ -182,10 +184,12 @@ test.each([
 
 test('a few requests suffice for availability if none can fail by chance, but not for any target', () => {
   const warningsOf = (server, target) =>
-    runDesign(design('50/s', [`front: { type: server${server} }`], `checks: { availability: ${target} }`)).warnings;
+    runDesign(design('50/s', [`front: { type: server${server} }`], `checks: { availability: ${target} }`)).diagnostics;
   expect(warningsOf('', '99.9%')).toEqual([]);
-  expect(warningsOf(', error rate: 0.01%', '99.9%')).toEqual([expect.stringContaining('3000')]);
-  expect(warningsOf('', '99.99%')).toEqual([expect.stringContaining('30000')]);
+  expect(warningsOf(', error rate: 0.01%', '99.9%')).toMatchObject([
+    { code: 'short-run', message: expect.stringContaining('3000') },
+  ]);
+  expect(warningsOf('', '99.99%')).toMatchObject([{ code: 'short-run', message: expect.stringContaining('30000') }]);
 });
 
 test('windows are undecided if an aggregator stays down, and hold if it returns @slow', () => {

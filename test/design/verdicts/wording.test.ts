@@ -109,14 +109,14 @@ test('an engine with other messages gives the same verdicts, warnings, findings 
   );
 }, 240_000);
 
-test('a program can still change the warnings of a scenario and its audits as strings', () => {
+test('a scenario and its audits can add warnings as strings', () => {
   const scenario = scenarioFrom(DESIGNS[2]);
   const extended = (audit) => ({
     begin(view) {
       const finish = audit.begin(view);
       return (...given) => {
         const findings = finish(...given);
-        return { ...findings, warnings: [...findings.warnings.map((text) => text.trim()), 'audited'] };
+        return { ...findings, warnings: [...findings.warnings, 'audited'] };
       };
     },
   });
@@ -126,6 +126,6 @@ test('a program can still change the warnings of a scenario and its audits as st
 
 test('warnings with the same message keep their own codes and subjects', () => {
   const given = ['a', 'b'].map((name) => ({ code: `code-${name}`, subject: name, message: 'same' }));
-  const scenario = { ...scenarioFrom(DESIGNS[2]), warnings: () => ['same', 'same'], diagnostics: () => given };
+  const scenario = { ...scenarioFrom(DESIGNS[2]), warnings: () => given };
   expect(run(scenario).diagnostics.slice(0, 2)).toEqual(given);
 });

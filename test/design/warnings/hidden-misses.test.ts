@@ -98,7 +98,7 @@ test.each(['1', '2', '3', '4', '5'])('errors within the budget give no warning b
     users: 'reads: 80%',
     seconds: 60,
   });
-  expect(runDesign(text, { seed })).toMatchObject({ status: 'held', warnings: [] });
+  expect(runDesign(text, { seed })).toMatchObject({ status: 'held', diagnostics: [] });
 });
 
 test('a busy period of a steady queue is chance, and one after a fault is not @slow', () => {

@@ -35,6 +35,6 @@ test('the writes that a replica lacks at the end are counted @slow', () => {
     design(['api: { type: kv store, replicas: 2 }'], {
       faults: `{ partition partial: [[api.1, api.3]], at: 2s${end} }`,
     });
-  expect(runDesign(text(''))).toMatchObject({ staleness: [{ subject: 'api.3', unit: 'writes' }], warnings: [] });
+  expect(runDesign(text(''))).toMatchObject({ staleness: [{ subject: 'api.3', unit: 'writes' }], diagnostics: [] });
   expect(runDesign(text(', for: 2s')).staleness).toBeUndefined();
 });

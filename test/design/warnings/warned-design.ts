@@ -14,7 +14,7 @@ faults: [${faults}]
 checks: { ${checks} }`;
 
 export function warningsOf(text) {
-  const { verdicts, diagnostics = [] } = runDesign(text);
+  const { verdicts, diagnostics } = runDesign(text);
   expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
   return diagnostics.map(({ code, subject }) => `${code} ${subject}`);
 }

@@ -46,14 +46,14 @@ describe('a retry after a late response', () => {
       expect(repeated).toBeGreaterThan(0);
       expect(done + repeated).toBe(acknowledged);
       expect(warningsOf(text(`${store}, deduplication: no`))).toEqual(['repeated-work db']);
-      expect(runDesign(text(store))).toMatchObject({ ledger: [{ repeated: 0 }], warnings: [] });
+      expect(runDesign(text(store))).toMatchObject({ ledger: [{ repeated: 0 }], diagnostics: [] });
     },
   );
 
   test('adds a message to a log, which is no warning', () => {
-    const { ledger, warnings } = runDesign(text('type: partitioned log, deduplication: no'));
+    const { ledger, diagnostics } = runDesign(text('type: partitioned log, deduplication: no'));
     expect(ledger[0].repeated).toBeGreaterThan(0);
-    expect(warnings).toEqual([]);
+    expect(diagnostics).toEqual([]);
     expect(runDesign(text('type: partitioned log')).ledger[0].repeated).toBe(0);
   });
 

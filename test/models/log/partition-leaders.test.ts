@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { askAllForLeaders, emptyLeaderCache } from '../../../models/log/partition-leaders.ts';
-import { defineActor, s, World } from '../../../sim/index.ts';
+import { defineActor, s, World } from '../../../sim/internal.ts';
 import { crash } from '../../../sim/world/lifecycle.ts';
 import { drive } from '../../support/bare-world.ts';
 

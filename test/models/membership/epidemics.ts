@@ -2,7 +2,7 @@
  * Helpers that run protocols in synchronous rounds: rumour mongering on plain state, and anti-entropy and SWIM in a
  * world without staggering.
  */
-import { constant, ms, RandomStream, s, World } from '../../../sim/index.ts';
+import { constant, ms, RandomStream, s, World } from '../../../sim/internal.ts';
 import { epidemic, swim, type EpidemicState, type SwimOptions, type SwimState } from '../../../models/index.ts';
 import type { EpidemicProtocol, RumourOptions, SwimProtocol } from '../../../models/index.ts';
 import { RumourMongering, type HotRumours } from '../../../models/membership/rumour-mongering.ts';

@@ -16,7 +16,7 @@ import {
   World,
   type Fault,
   type Scenario,
-} from '../../../sim/index.ts';
+} from '../../../sim/internal.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import {
   epidemic,

@@ -8,7 +8,7 @@ import {
   type Actor,
   type Micros,
   type NodeRef,
-} from '../../../sim/index.ts';
+} from '../../../sim/internal.ts';
 import { limitsFrom } from '../../../sim/kernel/limits.ts';
 import { crash } from '../../../sim/world/lifecycle.ts';
 import { raft, type RaftProtocol, type RaftState } from '../../../models/index.ts';

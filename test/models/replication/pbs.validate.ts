@@ -16,7 +16,7 @@ import {
   type DistributionSpec,
   type Flow,
   type NodeRef,
-} from '../../../sim/index.ts';
+} from '../../../sim/internal.ts';
 import {
   quorumStore,
   registerReplica,

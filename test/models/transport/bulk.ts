@@ -1,5 +1,5 @@
 /** A bulk sender and a counting receiver, for measuring a stream. */
-import { constant, defineActor, World, type Actor, type NodeRef } from '../../../sim/index.ts';
+import { constant, defineActor, World, type Actor, type NodeRef } from '../../../sim/internal.ts';
 import {
   StreamHost,
   type HasStreams,

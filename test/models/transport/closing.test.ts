@@ -1,7 +1,7 @@
 /** Tests of flow control and of closing a connection. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { constant, defineActor, ms, s, World, type Context, type NodeRef } from '../../../sim/index.ts';
+import { constant, defineActor, ms, s, World, type Context, type NodeRef } from '../../../sim/internal.ts';
 import {
   StreamHost,
   type HasStreams,

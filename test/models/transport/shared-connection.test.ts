@@ -1,6 +1,6 @@
 /** Tests of many calls to one peer, on a shared connection or on one connection each. */
 import { expect, test } from '@jest/globals';
-import { constant, defineActor, ms, s, World, type Context } from '../../../sim/index.ts';
+import { constant, defineActor, ms, s, World, type Context } from '../../../sim/internal.ts';
 import { initialRpcState, RpcHost, type HasCalls, type RpcEvent, type StreamProtocol } from '../../../models/index.ts';
 import { drive } from '../../support/bare-world.ts';
 

@@ -10,7 +10,7 @@ import {
   type Actor,
   type Context,
   type NodeRef,
-} from '../../../sim/index.ts';
+} from '../../../sim/internal.ts';
 import { Injector } from '../../../sim/faults/inject/injector.ts';
 import { schedule } from '../../../sim/faults/core/schedule.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';

@@ -1,0 +1,64 @@
+/**
+ * The one migration of stored files. Their readers call it before they validate, so that no other code knows an old field
+ * or name. It never rejects a value: whatever it does not recognise is left for the validation.
+ */
+import { isRecord } from '../base/objects.ts';
+import { asWarning, type Warning } from '../base/warning.ts';
+import { CHECK_IDS } from './check-ids.ts';
+import { SCENARIO_NAMES } from './scenario-names.ts';
+import { YAML_SPELLINGS } from './yaml-spellings.ts';
+
+/** These fields of a repro selected the behaviour and the random streams of the release that wrote it. */
+const OLD_FIELD = /^(behaviour|streams|legacy(Programs|Timing|Behaviour|Routes|Designs))$/;
+
+/** The releases up to 0.9 wrote the old names of bundled scenarios and of their checks. */
+const WROTE_OLD_NAMES = /^0\.\d\./;
+
+export const currentScenarioName = (name: string): string => SCENARIO_NAMES.get(name) ?? name;
+
+/** Returns today's names for an old spelling in a YAML design. It can have several, in different places. */
+export const currentYamlNames = (isWritten: (spelling: string) => boolean): string[] =>
+  YAML_SPELLINGS.flatMap(([old, name]) => (isWritten(old) ? name : []));
+
+/** Translates every `scenario` field and every check id in the stored data of a bundled scenario. */
+export function withBundledNames<T>(stored: T): T {
+  if (typeof stored === 'string') return (CHECK_IDS.get(stored) ?? stored) as T;
+  if (Array.isArray(stored)) return stored.map(withBundledNames) as T;
+  if (!isRecord(stored)) return stored;
+  const entries = Object.entries(stored).map(([key, value]) => [
+    withBundledNames(key),
+    key === 'scenario' && typeof value === 'string' ? currentScenarioName(value) : withBundledNames(value),
+  ]);
+  return Object.fromEntries(entries) as T;
+}
+
+/**
+ * A repro without a `file` is that of a bundled scenario, or of a test's scenario object. The caller passes `isOwn` if
+ * it has such an object, whose names must stay as they are.
+ */
+export function migrateRepro(stored: unknown, isOwn = false): unknown {
+  if (!isRecord(stored)) return stored;
+  const repro = Object.fromEntries(Object.entries(stored).filter(([field]) => !OLD_FIELD.test(field)));
+  const isBundled = !isOwn && repro['file'] === undefined;
+  return isBundled && WROTE_OLD_NAMES.test(String(repro['engine'])) ? withBundledNames(repro) : repro;
+}
+
+/** The repros in a search file need `migrateRepro` too. */
+export function migrateSearchFile(stored: unknown): unknown {
+  const isBundled = isRecord(stored) && stored['file'] === undefined;
+  return isBundled && WROTE_OLD_NAMES.test(String(stored['version'])) ? withBundledNames(stored) : stored;
+}
+
+/** Returns the warnings of a result. One from before 0.6.0 has only their messages. */
+export const diagnosticsOf = (result: { readonly diagnostics?: readonly Warning[] }): readonly Warning[] =>
+  result.diagnostics ?? (result as { warnings?: string[] }).warnings?.map(asWarning) ?? [];
+
+const DESIGN_IMPORT = /(?<=\.ya?ml\nimport \{ scenarioOf(?: as \w+)? \} from )"orrery\/design"/gi;
+const DESIGN_LISTS = /(scenarioOf\d*\(\{ ?"name":.*?)"components"(: ?\[.*)"checks"(: ?\[.*"broken":)/g;
+
+/**
+ * Returns the text of a scenario's bundle as every release digests it, with the old names in the modules of designs.
+ * A repro holds that digest, which shows whether the user has changed the code.
+ */
+export const digestedText = (bundle: string): string =>
+  bundle.replace(DESIGN_IMPORT, '"orrery/models/documents"').replace(DESIGN_LISTS, '$1"parts"$2"promises"$3');
