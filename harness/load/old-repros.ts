@@ -2,6 +2,8 @@
  * An exact replay belongs to the release that wrote the repro. In another release the same faults can miss the bug, so
  * a pass says something only if the user has changed the system.
  */
+import { basename } from 'node:path';
+import { LOCK_FILES } from '../../programs/os/base/host-paths.ts';
 import { isDigest } from '../../reports/views/versions.ts';
 import { canonicalJson, readParams, VERSION, type Repro } from '../../sim/index.ts';
 import type { LoadedScenario } from './loaded-scenario.ts';
@@ -21,8 +23,10 @@ export function hasSameScenario(one: LoadedScenario, repro: Repro, given: Repro[
 }
 
 const filesIn = (uses: Uses = {}): Uses =>
-  Object.fromEntries(Object.entries(uses).filter(([, value]) => isDigest(value)));
+  Object.fromEntries(
+    Object.entries(uses).filter(([name, value]) => isDigest(value) && !LOCK_FILES.includes(basename(name))),
+  );
 
-/** The versions of Node and of servers are left out, because an upgrade changes them without fixing anything. */
+/** Lock files and the versions of Node and of servers are left out, because an upgrade changes them without fixing anything. */
 export const hasSameFiles = (repro: Repro, uses: Uses | undefined): boolean =>
   changedUses(filesIn(repro.uses), filesIn(uses)).length === 0;

@@ -2,7 +2,7 @@
 import { OLD_REPRO, warning, type Warning } from '../../sim/base/warning.ts';
 
 export const unchangedCodeText = (path: string, release: string): string =>
-  `the code has not changed since Orrery ${release} wrote ${path}, so this pass is no fix: this release simulates the run ` +
+  `the code has not changed since Orrery ${release} wrote ${path}, so this pass shows no fix: this release may simulate the run ` +
   'differently (see CHANGELOG.md). Search again, and replace or delete the repro';
 
 export const oldReproWarning = (path: string, release: string): Warning =>

@@ -18,7 +18,7 @@ type Run = Pick<RunEntry, 'result' | 'warnings' | 'divergence' | 'replay'>;
 export function replayObstacle({ status, verdicts }: RunResult): string | undefined {
   if (status === 'undecided' && verdicts.some(({ gap }) => gap !== undefined)) return 'the simulation has a gap';
   return verdicts.some(({ reason }) => reason === 'stale-repro')
-    ? 'the repro does not exercise its failure'
+    ? 'the repro may no longer exercise its failure'
     : undefined;
 }
 

@@ -2,6 +2,7 @@
 import { memoize } from '../../explain/base/memoize.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { isRecord } from '../../sim/base/objects.ts';
+import { OLD_REPRO } from '../../sim/base/warning.ts';
 import { diagnosticsOf } from '../../sim/migration/index.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
@@ -37,9 +38,20 @@ const STANDBY = /standby|spare|backup|secondary|fallback|passive/i;
 /** Returns the warnings of a run, including `result.diagnostics`. Idle components are found only in a run with `traffic: true`. */
 export const runWarnings = (result: RunResult): readonly RunWarning[] => [
   // An experiment sends only a few requests, so most of the system is idle by design.
-  ...(result.experiment === undefined ? [...loadWarnings(result), ...unusedServices(result)] : []),
+  ...(result.experiment === undefined
+    ? [...loadWarnings(result), ...unusedServices(result)]
+    : ownWarnings(result).filter(({ rule }) => rule === OLD_REPRO)),
   ...(result.routeWarnings ?? []).map(({ code, subject, message }) => ({ code, subject, message })),
 ];
+
+const ownWarnings = (result: RunResult): readonly RunWarning[] =>
+  diagnosticsOf(result).map(({ code, subject, cause, message }) => ({
+    code: 'run',
+    rule: code,
+    subject,
+    ...(cause !== undefined && { cause }),
+    message,
+  }));
 
 function loadWarnings(result: RunResult): readonly RunWarning[] {
   const idle = idleNodes(result);
@@ -63,13 +75,7 @@ function loadWarnings(result: RunResult): readonly RunWarning[] {
   if (result.limited !== undefined) names.clear();
   return [
     ...(result.actorWarnings ?? []),
-    ...diagnosticsOf(result).map(({ code, subject, cause, message }): RunWarning => ({
-      code: 'run',
-      rule: code,
-      subject,
-      ...(cause !== undefined && { cause }),
-      message,
-    })),
+    ...ownWarnings(result),
     ...faultGroups(result, components).flatMap((faults) => {
       const warnings = faults.flatMap((fault) => faultWarning(fault, result, idle, components));
       return warnings.length === faults.length ? warnings : [];

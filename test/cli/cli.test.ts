@@ -146,6 +146,7 @@ describe('the built command line', () => {
 
   test.each([
     [['run', 'split-brian'], 2, 'did you mean split-brain?'],
+    [['run', 'double-charge-forgotten'], 2, 'did you mean double-charge-volatile-keys?'],
     [['run', 'no-such-*'], 4, 'no scenario matches no-such-*'],
     [['rnu'], 2, 'Did you mean run?'],
     [['run', '--sede', 'x'], 2, 'did you mean --seed?'],

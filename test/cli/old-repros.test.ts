@@ -162,6 +162,7 @@ const [A, B] = ['a', 'b'].map((digit) => digit.repeat(16));
 
 test.each([
   ['another version of Node', { Node: '26.1.0', 'api.js': A }, true],
+  ['an upgrade of Orrery', { Node: '20.1.0', 'api.js': A, '../package-lock.json': B }, true],
   ['an edited file', { Node: '20.1.0', 'api.js': B }, false],
   ['a new migration', { Node: '20.1.0', 'api.js': A, '002.sql': B }, false],
   ['a deleted file', { Node: '20.1.0' }, false],

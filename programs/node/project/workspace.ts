@@ -1,10 +1,9 @@
 /** Finds the root, the packages and the lock file of an npm, Yarn or pnpm workspace. */
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { foldersFrom } from '../../os/base/host-paths.ts';
+import { foldersFrom, LOCK_FILES } from '../../os/base/host-paths.ts';
 import { hostFiles } from './file-view.ts';
 
-const LOCK_FILES = ['package-lock.json', 'pnpm-lock.yaml', 'yarn.lock', 'bun.lock'];
 /** How many folders deep a workspace's packages are searched. */
 const MAX_DEPTH = 4;
 

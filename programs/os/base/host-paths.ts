@@ -85,3 +85,5 @@ export const hostPaths: HostPaths = new HostPaths(nodePath, {
 export const { withSlashes, pathFrom, isInside, foldersFrom } = hostPaths;
 
 export const isInPackages = (path: string): boolean => /[/\\]node_modules[/\\]/.test(path);
+
+export const LOCK_FILES = ['package-lock.json', 'pnpm-lock.yaml', 'yarn.lock', 'bun.lock'];

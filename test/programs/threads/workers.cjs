@@ -40,7 +40,8 @@ const start = (role, options, data) => new Worker(__filename, { workerData: { ro
 const outcome = (worker) =>
   new Promise((resolve) => {
     const events = [];
-    worker.on('online', () => events.push('online')).on('message', (value) => events.push(value));
+    // On a busy host, the first message can overtake this event.
+    worker.on('online', () => events.unshift('online')).on('message', (value) => events.push(value));
     worker.on('error', ({ name, code }) => events.push(name, code)).on('exit', (code) => resolve([...events, code]));
   }).then((events) => console.log(JSON.stringify(events)));
 const makeCells = () => new Int32Array(new SharedArrayBuffer(4));
