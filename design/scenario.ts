@@ -1,5 +1,5 @@
 /** Converts a parsed design to a scenario. */
-import { warning, type Warning } from '../sim/base/warning.ts';
+import type { Warning } from '../sim/base/warning.ts';
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
 import { buildAudits } from './audits/index.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
@@ -81,9 +81,11 @@ export function warningsOf(design: Design): (params: Values) => readonly Warning
       const found = warningsWithParams(design, params).toSorted((a, b) => lineOf(a.path) - lineOf(b.path));
       latest = {
         key,
-        warnings: found.map(({ path, message, code = 'ineffective-setting' }) =>
-          warning(code, displayPath(design, path), `${formatLocation(design, path)}: ${message}`),
-        ),
+        warnings: found.map(({ path, message, code = 'ineffective-setting' }) => ({
+          code,
+          subject: displayPath(design, path),
+          message: `${formatLocation(design, path)}: ${message}`,
+        })),
       };
     }
     return latest.warnings;

@@ -21,7 +21,7 @@ import { nameOfOrders, type StrategyChoice } from '../../harness/pages/file-name
 import { sourceFor } from '../../harness/load/source-fields.ts';
 import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
-import { withoutAccepted } from '../load/accepted-callbacks.ts';
+import { withoutAccepted } from '../load/accepted-comment.ts';
 import { readKnownFile } from '../../harness/load/known-file.ts';
 import type { OrderFile } from '../search/files/order-file.ts';
 import { OrderSearch, type OrderPlan } from '../search/coordinator/order-search.ts';

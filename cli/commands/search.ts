@@ -17,7 +17,7 @@ import { settingOf } from '../search/base/search-task.ts';
 import { checkSample } from '../search/coordinator/determinism-guard.ts';
 import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
-import { withoutAccepted } from '../load/accepted-callbacks.ts';
+import { withoutAccepted } from '../load/accepted-comment.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
 import { deliverSearch, searchReporters, type Outputs } from '../search/output/report-search.ts';

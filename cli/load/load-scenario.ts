@@ -16,7 +16,7 @@ import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
 import { digestedText } from '../../sim/migration/index.ts';
 import { watchLastingState } from '../../sim/run/lasting-state.ts';
 import type { ActorWarning } from '../../sim/world/guards/actor-warning.ts';
-import { accepting, withAcceptedComment, withoutAcceptedComment } from './accepted-callbacks.ts';
+import { accepting, acceptingBundled, withAcceptedComment, withoutAcceptedComment } from './accepted-comment.ts';
 import { bundler } from './bundler.ts';
 import { classicFile } from './classic-designs.ts';
 import { COMMONJS_VARIABLES, withCommonJsVariables } from './commonjs-variables.ts';
@@ -138,7 +138,7 @@ async function byName(word: string): Promise<readonly LoadedScenario[]> {
   const unreported = failures.map(({ message }) => message);
   if (theirs.length > 0) {
     for (const message of unreported) own?.notify(`warning: ${message}`);
-    return theirs;
+    return acceptingBundled(theirs);
   }
   if (unreported.length > 0) throw new Exit(ExitCode.usage, unreported.join('\n'));
   if (word.includes('*')) throw new Exit(ExitCode.nothingMatched, `no scenario matches ${word}; see orrery list`);
@@ -173,7 +173,8 @@ async function loadCompose(path: string): Promise<LoadedScenario[]> {
   await ensureNodeFlags();
   const { plan, text, files } = (await import('../compose/read-plan.ts')).composeScenario(resolve(path));
   const { bundle } = await bundleOf(resolve(path), text);
-  return (await loadBundle(bundle, path)).map((one) => ({ ...one, inputs: files, compose: plan }));
+  const loaded = await loadBundle(await withAcceptedComment(bundle, resolve(path)), path);
+  return loaded.map((one) => ({ ...one, inputs: files, compose: plan }));
 }
 
 /** Returns the default export of a user's file other than a scenario file. */
@@ -183,14 +184,15 @@ export const importFile = async (path: string): Promise<unknown> =>
 /** Loads a bundle that `loadFile` has produced. */
 export async function loadBundle(bundle: string, path: string): Promise<LoadedScenario[]> {
   const file = resolve(path);
-  const json = designJsonIn(bundle);
+  const plain = withoutAcceptedComment(bundle);
+  const json = designJsonIn(plain);
   const data = new DataFiles(dirname(file));
   const dropped: ActorWarning[] = [];
   const exported = await (json === undefined
     ? importCode(bundle, path, data, dropped)
     : loading(path, () => scenarioOfJson(json)));
   const code =
-    json === undefined ? await codeDigest(bundle, data) : textDigest(designJsonIn(digestedText(bundle)) as string);
+    json === undefined ? await codeDigest(bundle, data) : textDigest(designJsonIn(digestedText(plain)) as string);
   const list = Array.isArray(exported) ? (exported as unknown[]) : [exported];
   if (list.length === 0) throw new ConfigError(`${path}: default export`, exported, 'at least one scenario');
   const warnings = [...unusedFlows(bundle), ...dropped];

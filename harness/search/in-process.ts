@@ -26,8 +26,8 @@ import { ResultFiles, type KeptFinding } from './result-files.ts';
 import { readSavedRepros } from './saved-repros.ts';
 import { withPage } from './finding-report.ts';
 import { RunObserver } from './run-observer.ts';
-import type { WarningPolicy } from '../../sim/base/warning.ts';
-import { acceptingCallbacks, acceptsCallback } from '../load/accepted-callbacks.ts';
+import { warningKey, type WarningPolicy } from '../../sim/base/warning.ts';
+import { acceptingKeys } from '../load/accepting.ts';
 import { entryOf, searchFileOf, withReportRuns, type SearchEnd } from './search-results.ts';
 import { DivergenceWatch } from './divergence-watch.ts';
 import { messageOf } from '../host/error-location.ts';
@@ -54,8 +54,7 @@ export interface InProcessPlan extends SearchPlan {
 export function planInProcess(given: Scenario, args: InProcessArguments): InProcessPlan {
   const folder = process.cwd();
   const policy = { strict: false, accepted: acceptedWarnings({ scenario: given, folder }) };
-  const callbacks = policy.accepted.filter(acceptsCallback).map(({ subject }) => subject);
-  const scenario = acceptingCallbacks(given, callbacks);
+  const scenario = acceptingKeys(given, policy.accepted.map(warningKey));
   const loaded = {
     one: { scenario, folder },
     params: readParams(scenario.params, args.params),

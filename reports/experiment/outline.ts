@@ -1,9 +1,9 @@
 /** The status, the findings and the warnings of a command that measures a scenario in many runs. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { reviewWarnings, warning, warningKey, type Warning, type WarningPolicy } from '../../sim/base/warning.ts';
+import { reviewWarnings, warningKey, type Warning, type WarningPolicy } from '../../sim/base/warning.ts';
 import type { RunNotes } from '../../sim/experiment/run-notes.ts';
 import type { BaselineRun, FaultImpact } from '../../sim/experiment/weak-points.ts';
-import type { Outline, ReportStatus } from '../model/report.ts';
+import { untested, type Outline, type ReportStatus } from '../model/report.ts';
 import { weakPointsConclusion, weakPointsStatus, weakPointWarnings } from './weak-points-text.ts';
 
 /** The runs of one scenario. */
@@ -53,7 +53,7 @@ export function experimentOutline(status: ReportStatus, ...scenarios: readonly M
     ...(reviews.some(({ failsStrict }) => failsStrict) && { failsStrict: true }),
     untested: unmet
       .filter((one) => one.status === 'undecided')
-      .map(({ reason = 'inconclusive', check, message }) => warning(reason, check, message)),
+      .map(({ reason = 'inconclusive', check, message }) => untested(reason, check, message)),
   };
 }
 

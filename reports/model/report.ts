@@ -10,6 +10,9 @@ import type { RegressionText } from '../base/regression-block.ts';
 /** The exit code follows from it. A run has `passed` if its outcome is the one that its scenario expects. */
 export type ReportStatus = 'passed' | 'failed' | 'undecided' | 'not deterministic' | 'interrupted' | 'empty' | 'error';
 
+/** Describes something that a command has not tested. Unlike a warning, it is listed only in its report. */
+export const untested = (code: string, subject: string, message: string): Warning => ({ code, subject, message });
+
 interface OutlineFinding {
   readonly check: string;
   readonly message: string;

@@ -1,16 +1,21 @@
 /** The status, the findings and the warnings of a run, and the checks that it has not decided. */
 import { locatedSentence } from '../../explain/facts/headline.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/warning.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { runWarnings, type RunWarning } from '../summary/warnings.ts';
 import type { BrokenEntry, RunEntry } from './entry.ts';
-import type { Outline, ReportStatus } from './report.ts';
+import { untested, type Outline, type ReportStatus } from './report.ts';
 
 export const runStatus = ({ expectation, status, review }: RunResult): ReportStatus =>
   expectation.met && review?.failsStrict !== true ? 'passed' : status === 'undecided' ? status : 'failed';
 
 export const codedWarnings = (all: readonly RunWarning[]): readonly Warning[] =>
-  all.map(({ code, rule = code, subject = '', message, cause }) => warning(rule, subject, message, cause));
+  all.map(({ code, rule = code, subject = '', message, cause }) => ({
+    code: rule,
+    subject,
+    ...(cause !== undefined && { cause }),
+    message,
+  }));
 
 type Run = Pick<RunEntry, 'result' | 'warnings' | 'divergence' | 'replay'>;
 
@@ -57,9 +62,9 @@ export function runOutline(entry: Run | BrokenEntry): Outline {
     untested: [
       ...result.verdicts
         .filter(({ status }) => status === 'undecided')
-        .map(({ reason = 'inconclusive', check, message }) => warning(reason, check, message)),
+        .map(({ reason = 'inconclusive', check, message }) => untested(reason, check, message)),
       ...(result.notApplicable ?? []).map(({ check }) =>
-        warning('not-applicable', check, 'it does not apply to this run'),
+        untested('not-applicable', check, 'it does not apply to this run'),
       ),
     ],
   };

@@ -1,9 +1,9 @@
 /** Lists the calls that a systematic search has failed, and in which ways. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/warning.ts';
 import type { CallCoverage, CallFailure, CallResult } from '../../sim/search/coverage/call-coverage.ts';
 import { counted } from '../../explain/base/quantity.ts';
-import { caveatBlock, plainSection, tableBlock, type Section } from '../model/report.ts';
+import { caveatBlock, plainSection, tableBlock, untested, type Section } from '../model/report.ts';
 import { firstLines } from './brief-lists.ts';
 
 const HEADS: Readonly<Record<CallFailure, string>> = {
@@ -61,7 +61,7 @@ export const untestedCalls = (calls: readonly CallCoverage[]): readonly Warning[
     );
     return [...groupBy(open, reasonOf)].map(([reason, some]) => {
       const ways = some.length === WAYS.length ? '' : ` [${some.map(({ way }) => way).join(', ')}]`;
-      return warning(some[0]?.code ?? 'call-not-failed', callText(call) + ways, reason);
+      return untested(some[0]?.code ?? 'call-not-failed', callText(call) + ways, reason);
     });
   });
 

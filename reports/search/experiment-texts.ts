@@ -1,6 +1,7 @@
 /** Formats the experiments of a search. */
 import { groupBy } from '../../sim/base/collections.ts';
 import { onePerSubject, warning, type Warning } from '../../sim/base/warning.ts';
+import { untested } from '../model/report.ts';
 import type { ExperimentSummary, SearchSummary } from '../../sim/search/results/summary.ts';
 import { failureGroups } from '../../sim/search/results/groups.ts';
 import type { Oracle } from '../../sim/world/experiment.ts';
@@ -69,8 +70,8 @@ export function gapWarnings({ experiments }: SearchSummary): Warning[] {
   return onePerSubject(
     gaps.map(({ code = 'inconclusive', subject, reason, isData }) =>
       code === 'search-stopped'
-        ? warning(code, 'experiments', `some experiments did not run: ${reason}`)
-        : warning(code, subject, `not ${isData ? 'compared' : 'tested'}: ${subject}: ${reason}`),
+        ? untested(code, 'experiments', `some experiments did not run: ${reason}`)
+        : untested(code, subject, `not ${isData ? 'compared' : 'tested'}: ${subject}: ${reason}`),
     ),
   );
 }

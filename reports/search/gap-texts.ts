@@ -1,6 +1,7 @@
 /** Formats the coverage gaps of a search: the kinds of fault that never affected a component. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/warning.ts';
+import { untested } from '../model/report.ts';
 import type { UnexercisedCell } from '../../sim/search/coverage/coverage.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import { counted } from '../../explain/base/quantity.ts';
@@ -44,7 +45,7 @@ function gapsOf({ gaps, strategy, coverage, components = {} }: SearchSummary): r
 
 export const untestedFaults = (summary: SearchSummary): Warning[] =>
   gapsOf(summary).map(({ family, subject, fault, target }) =>
-    warning(`no-${family}-fault`, subject, `no ${fault} fault on ${target}`),
+    untested(`no-${family}-fault`, subject, `no ${fault} fault on ${target}`),
   );
 
 /** Lists all gaps: `db (while primary): no crash or pause fault`. */

@@ -1,5 +1,4 @@
 /** The report of an exploration of event orders: the violated checks with their orders, and the coverage. */
-import { warning } from '../../sim/base/warning.ts';
 import type { OrderFinding } from '../../sim/search/orders/order-finding.ts';
 import type { OrderSummary } from '../../sim/search/orders/explore-orders.ts';
 import { counted, grouped, length } from '../../explain/base/quantity.ts';
@@ -8,6 +7,7 @@ import {
   listBlock,
   literalBlock,
   textBlock,
+  untested,
   type Outline,
   type Report,
   type Section,
@@ -139,7 +139,7 @@ export function orderReport({ summary, findings, notices = [], policy }: OrderEn
     untested: [
       ...undecidedChecks(reasons),
       ...unreachedChecks(neverHappened),
-      ...safetyOnly.map((check) => warning('excluded', check, advice)),
+      ...safetyOnly.map((check) => untested('excluded', check, advice)),
     ],
   };
   const outline = reviewed(unreviewed, policy);

@@ -1,5 +1,6 @@
 /** Lists the faults that the scenario excludes from a search. */
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/warning.ts';
+import { untested } from '../model/report.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 
 const SPARED_CLIENTS =
@@ -23,10 +24,10 @@ export function excludedFaults({ restrictions }: SearchSummary): Warning[] {
       excluded(`${faults} faults removed from`, 'profile', profiles),
     ),
     ...grouped(exemptRoles).flatMap(([faults, roles]) => excluded(`no ${faults} faults on`, 'role', roles)),
-    ...(restrictions.sparesClients ? [warning('excluded', 'client', SPARED_CLIENTS)] : []),
+    ...(restrictions.sparesClients ? [untested('excluded', 'client', SPARED_CLIENTS)] : []),
     ...excluded('no bad version with', 'effect', effects),
     ...excluded('no faults on', 'node', sparedNodes),
-    ...(keepsNodesUp ? [warning('excluded', '', 'no fault that takes a node down (maxConcurrentDown is 0)')] : []),
+    ...(keepsNodesUp ? [untested('excluded', '', 'no fault that takes a node down (maxConcurrentDown is 0)')] : []),
     ...excluded('only faults of', 'kind', onlyKinds),
   ];
 }
@@ -35,7 +36,7 @@ function excluded(text: string, noun: string, names: readonly string[] = []): Wa
   const subject = names.join(', ');
   return names.length === 0
     ? []
-    : [warning('excluded', subject, `${text} ${noun}${names.length === 1 ? '' : 's'} ${subject}`)];
+    : [untested('excluded', subject, `${text} ${noun}${names.length === 1 ? '' : 's'} ${subject}`)];
 }
 
 /** Groups the names that have the same list of faults. */

@@ -4,7 +4,7 @@ import { withSourceLine } from '../../explain/facts/headline.ts';
 import { warning, warningKey, type Warning } from '../../sim/base/warning.ts';
 import type { UndecidedReason } from '../../sim/search/coverage/undecided-reasons.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
-import type { Outline, ReportStatus } from '../model/report.ts';
+import { untested, type Outline, type ReportStatus } from '../model/report.ts';
 import { oldReproWarning, unchangedCodeText } from '../model/old-repros.ts';
 import { reviewed } from '../model/warning-sections.ts';
 import { untestedCalls } from './call-texts.ts';
@@ -105,10 +105,10 @@ const routeWarnings = ({ summary, findings }: SearchEntry): readonly Warning[] =
     .map(({ code, subject, message, seed }) => warning(code, subject, `${message} (seed ${seed})`));
 
 export const undecidedChecks = (reasons: readonly UndecidedReason[] = []): readonly Warning[] =>
-  reasons.map(({ code = 'inconclusive', subject = '', text }) => warning(code, subject, text));
+  reasons.map(({ code = 'inconclusive', subject = '', text }) => untested(code, subject, text));
 
 export const unreachedChecks = (checks: readonly string[]): readonly Warning[] =>
-  checks.map((check) => warning('never-reached', check, 'no run has met this check'));
+  checks.map((check) => untested('never-reached', check, 'no run has met this check'));
 
 export function searchOutline(entry: SearchEntry): Outline {
   const { summary, notices = [], unexamined = 0 } = entry;
@@ -136,14 +136,12 @@ export function searchOutline(entry: SearchEntry): Outline {
       ...(summary.oldRepros ?? []).flatMap(({ path, release, hasSameCode }) =>
         hasSameCode ? [] : oldReproWarning(path, release),
       ),
-      ...(coverage.workWarnings ?? []).map(({ code, subject, message, count, cause }) =>
-        warning(
-          code,
-          subject,
-          `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`,
-          cause,
-        ),
-      ),
+      ...(coverage.workWarnings ?? []).map(({ code, subject, message, count, cause }) => ({
+        code,
+        subject,
+        ...(cause !== undefined && { cause }),
+        message: `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`,
+      })),
       ...(coverage.actorWarnings ?? []),
       ...(statusOf(entry) === 'passed' ? vacuousPassWarnings(entry) : []),
       ...experimentWarnings(entry),
@@ -154,11 +152,11 @@ export function searchOutline(entry: SearchEntry): Outline {
       ...undecidedChecks(undecidedReasons(summary)),
       ...unreachedChecks(summary.gaps.sometimes),
       ...(experiments?.untested ?? []).map(({ code = 'inconclusive', subject, reason, isData }) => ({
-        ...warning(code, subject, reason),
+        ...untested(code, subject, reason),
         ...(isData && { isData }),
       })),
       ...(coverage.sessions ?? []).flatMap(({ routes }) =>
-        routes.flatMap(({ route, reason }) => (reason === undefined ? [] : warning('never-succeeded', route, reason))),
+        routes.flatMap(({ route, reason }) => (reason === undefined ? [] : untested('never-succeeded', route, reason))),
       ),
       ...untestedCalls(coverage.calls ?? []),
       ...untestedFaults(summary),

@@ -1,10 +1,10 @@
 /** The status and the sections of a measurement of tolerances. An amount without a failure is evidence, and never called safe. */
 import { counted, grouped } from '../../explain/base/quantity.ts';
 import { brief } from '../../explain/facts/headline.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/warning.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Tolerance, Tolerances } from '../../sim/search/results/tolerance.ts';
-import { listBlock, literalBlock, textBlock } from '../model/report.ts';
+import { listBlock, literalBlock, textBlock, untested } from '../model/report.ts';
 import type { Block, ReportStatus, Scale, ScaleMark, Section } from '../model/report.ts';
 import { joinedBlock } from './brief-lists.ts';
 import { changedTexts, momentText } from './finding-text.ts';
@@ -34,7 +34,9 @@ export function toleranceStatus(summary: SearchSummary, isInterrupted: boolean):
 }
 
 export const untestedTolerances = ({ kinds }: Tolerances): readonly Warning[] =>
-  kinds.flatMap(({ kind, notTested }) => (notTested ? warning(notTested, TIMING_NAMES[kind], REASONS[notTested]) : []));
+  kinds.flatMap(({ kind, notTested }) =>
+    notTested ? untested(notTested, TIMING_NAMES[kind], REASONS[notTested]) : [],
+  );
 
 export const exampleSections = ({ summary, findings }: SearchEntry): readonly Section[] =>
   findings.map(({ finding, replayCommand, retestCommand, page, pagePath, steps = [], isDesign = false }) => {

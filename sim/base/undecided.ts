@@ -1,4 +1,5 @@
 /** The fields of an undecided verdict. */
+import type { GapCode } from './diagnostics/diagnostic.ts';
 
 /** Why a check is undecided. These codes are stable, unlike the messages. */
 export type UndecidedCode =
@@ -20,7 +21,8 @@ export type UndecidedCode =
   | 'stale-repro'
   | 'simulation-gap'
   | 'dropped-callback'
-  | 'inconclusive';
+  | 'inconclusive'
+  | GapCode;
 
 interface Undecided {
   readonly status: 'undecided';

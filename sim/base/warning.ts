@@ -1,5 +1,6 @@
 /** A warning is data. Code reads its `code` and `subject`, and only people read its `message`. */
 import { groupBy } from './collections.ts';
+import type { AdviceCode } from './diagnostics/diagnostic.ts';
 
 export interface Warning {
   /** Identifies the kind of warning, such as `lost-work`. It stays the same in later releases. */
@@ -15,7 +16,7 @@ export interface Warning {
   readonly advice?: string;
 }
 
-export const warning = (code: string, subject: string, message: string, cause?: string): Warning => ({
+export const warning = (code: AdviceCode, subject: string, message: string, cause?: string): Warning => ({
   code,
   subject,
   ...(cause !== undefined && { cause }),
@@ -30,10 +31,10 @@ export const distinctWarnings = <W extends Warning>(all: readonly W[]): readonly
   ...new Map(all.map((one) => [JSON.stringify([one.code, one.subject, one.message]), one])).values(),
 ];
 
-type Identity = Pick<Warning, 'code' | 'subject' | 'cause'>;
+type Identity = Pick<Warning, 'code' | 'subject'> & { readonly cause?: string | undefined };
 
 export const warningKey = ({ code, subject, cause }: Identity): string =>
-  `${code} ${subject}${cause === undefined ? '' : ` (${cause})`}`;
+  `${code}${subject && ` ${subject}`}${cause === undefined ? '' : ` (${cause})`}`;
 
 /** Keeps the first warning with each code, subject and cause. */
 export const onePerSubject = <W extends Identity>(all: readonly W[]): W[] =>

@@ -16,6 +16,7 @@ import { scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { EngineStatistics } from '../kernel/engine.ts';
 import type { RequiredRecovery } from './required-recovery.ts';
 import type { HistoryReaders } from './history-readers.ts';
+import { judge } from './judge.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
 import { lessonOf } from './scenario-labels.ts';
 import { holds, type Scenario } from './scenario.ts';
@@ -77,6 +78,8 @@ export function conclude(
     ...(run.board.steadyState?.warnings(verdicts) ?? []),
     ...findings.flatMap(({ warnings = [] }) => warnings.map(asWarning)),
   ];
+  const judgement = judge(diagnostics, world);
+  const judged = run.isAborted ? run : { ...run, verdicts: [...verdicts, ...judgement.verdicts] };
   return {
     schemaVersion: RESULT_SCHEMA_VERSION,
     version: VERSION,
@@ -92,7 +95,7 @@ export function conclude(
     faults,
     ...(healed === undefined ? {} : { healedAt: healed }),
     ...connectionFields(world, run),
-    ...answerOf(scenario, world, run),
+    ...answerOf(scenario, world, judged),
     ...(ledger.length === 0 ? {} : { ledger }),
     ...(staleness.length > 0 && { staleness }),
     nodes: world.nodes.map(nodeOutcome),
@@ -101,7 +104,7 @@ export function conclude(
     ...run.readers.fields,
     ...printedBy(world),
     ...sessionsIn(world),
-    diagnostics,
+    diagnostics: judgement.warnings,
     ...defaultCheckFields(world),
     metrics: measured,
     network: { sent, duplicated, delivered, dropped, inFlight },

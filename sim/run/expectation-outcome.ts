@@ -1,4 +1,6 @@
 /** Compares the verdicts of a run with what its scenario expects. */
+import { typeAndScope } from '../base/check-type.ts';
+import { ruleOf } from '../base/diagnostics/diagnostic.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isAssertionName } from '../check/core/assertions.ts';
@@ -69,8 +71,10 @@ export function compareExpectation(
 function rejectUnknown(names: readonly string[], known: readonly Named[]): void {
   // These default checks exist only in runs whose faults heal, so naming one is never a mistake.
   const defaults = [GOODPUT_RECOVERS, titleAndId(GOODPUT_RECOVERS).id, NO_OPERATION_HANGS];
+  const isDefault = (name: string): boolean =>
+    defaults.includes(name) || ruleOf(typeAndScope({ check: name }).type).severity === 'violation';
   const unknown = names.find(
-    (name) => !defaults.includes(name) && !isAssertionName(name) && matching(known, name).length === 0,
+    (name) => !isDefault(name) && !isAssertionName(name) && matching(known, name).length === 0,
   );
   if (unknown === undefined) return;
   const titles = known.map(({ check }) => check);

@@ -1,5 +1,6 @@
 /** Defines a scenario: a system to simulate, the faults to inject, the checks to evaluate and the expected outcome. */
 import { requireSynchronous } from '../base/synchronous.ts';
+import { intendedKeys } from '../base/diagnostics/exceptions.ts';
 import { ConfigError } from '../base/errors.ts';
 import { rejectUnknownFields } from '../base/known-fields.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -146,6 +147,12 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    */
   readonly limits?: Partial<Limits>;
   /**
+   * The violations, gaps and warnings that are intended, each with its reason: `{ 'lost-work db': 'Drafts may be lost' }`.
+   * A finding prints its key. A key that is only a code covers every subject.
+   * @defaultValue None.
+   */
+  readonly intended?: Readonly<Record<string, string>>;
+  /**
    * The kinds of callback that may be dropped without making the checks undecided, as the warning `host-async` names them:
    * `['a promise']`. List one only if its code cannot affect a check.
    * @defaultValue None.
@@ -281,6 +288,7 @@ const SCENARIO_FIELDS = [
   'expect',
   'recovery',
   'limits',
+  'intended',
   'harmlessCallbacks',
   'needs',
   'nemesis',
@@ -332,6 +340,10 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
   const where = `scenario ${name}`;
   const typed = spec as ScenarioSpec<D, unknown>;
   const harmless = callbackKindsFrom(spec.harmlessCallbacks ?? [], `${where}: harmlessCallbacks`);
+  const intended = [
+    ...intendedKeys(spec.intended ?? {}, `${where}: intended`),
+    ...harmless.map((kind) => `host-async ${kind}`),
+  ];
   return {
     name,
     question,
@@ -348,7 +360,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     build: (context) => {
       const world = context.world as World;
       world.end = context.duration;
-      for (const kind of harmless) world.guards.harmless.set(kind, 'declared');
+      for (const key of intended) world.exceptions.set(key, 'intended');
       return spec.build(context as Parameters<typeof spec.build>[0]);
     },
     faults: (built) => typed.faults?.(built as never) ?? [],

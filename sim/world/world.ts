@@ -6,6 +6,7 @@
  */
 import { conditionsOf, type RunConditions } from '../base/run-seed.ts';
 import { FirstValues } from '../base/collections.ts';
+import type { Exceptions } from '../base/diagnostics/exceptions.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import { instantText, NEVER, type Micros } from '../base/time.ts';
 import { History, type Invocation } from '../history/history.ts';
@@ -132,6 +133,8 @@ export class World {
   readonly exploration: ExplorationClock = {};
   /** The functions that free host resources when the run ends. */
   readonly cleanUps: (() => void)[] = [];
+  /** The diagnostics that must not change a verdict. */
+  readonly exceptions: Exceptions = new Map();
   private started = false;
   readonly recording: RecordedPath | undefined;
   private readonly tracer: Tracer | undefined;

@@ -16,7 +16,6 @@ import {
 import { checkOptionLimit } from '../../harness/host/option-limits.ts';
 import { inPackage, scenarioFile } from '../../harness/host/package-paths.ts';
 import { minimiseRunsFrom, parseWindow, requireInteger, seedFrom, timeFrom } from '../../harness/host/parse-values.ts';
-import { acceptsCallback } from '../../harness/load/accepted-callbacks.ts';
 import { commandFor, nameOnCommandLine } from '../../harness/load/command-text.ts';
 import { acceptedWarnings, parseKnownFile, readKnownFindings } from '../../harness/load/known-file.ts';
 import { findKnownFile } from '../../harness/load/known-path.ts';
@@ -128,11 +127,6 @@ test('the nearest file of known findings applies, with either extension', () => 
   const folder = newFolder({ 'orrery.known.yaml': '', 'a/orrery.known.yml': '' });
   const found = ['a/b/one.ts', 'c/one.ts'].map((file) => relative(folder, findKnownFile(join(folder, file))));
   expect(found).toEqual([join('a', 'orrery.known.yml'), 'orrery.known.yaml']);
-});
-
-test('only an entry for host-async without a cause changes verdicts', () => {
-  const entries = [{ code: 'host-async' }, { code: 'host-async', cause: 'x' }, { code: 'host-time' }];
-  expect(entries.map(acceptsCallback)).toEqual([true, false, false]);
 });
 
 test('a change of a version is shown with its values, and only what both runs have used can conflict', () => {

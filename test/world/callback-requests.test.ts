@@ -112,12 +112,13 @@ test.each([
 });
 
 test('of the mistakes in the source, only a dropped callback that is not accepted changes a verdict', () => {
-  const { guards } = newWorld();
+  const world = newWorld();
+  const { guards } = world;
   const subjects = ['Date.now', 'I/O', 'a promise', 'setTimeout()'];
   guards.inSource = subjects.map((subject, i) =>
     actorWarning(i === 0 ? 'host-time' : 'host-async', subject, undefined, subject),
   );
-  guards.harmless.set('I/O', 'declared').set('a promise', 'accepted');
+  world.exceptions.set('host-async I/O', 'intended').set('host-async a promise', 'accepted');
   expect([guards.droppedCallback().subject, subjectsOf(guards.warnings())]).toEqual([
     'setTimeout()',
     ['Date.now', 'a promise', 'setTimeout()'],

@@ -1,5 +1,5 @@
 /** Collects the lost and repeated work that no check covers, over all schedules of a search. */
-import { isAboutWork, onePerSubject, warning, warningKey, type Warning } from '../../base/warning.ts';
+import { isAboutWork, onePerSubject, warningKey, type Warning } from '../../base/warning.ts';
 import type { RunResult } from '../../run/result.ts';
 import { mergeBy } from './merge.ts';
 
@@ -13,7 +13,10 @@ export interface WorkWarning extends Warning {
 
 export const workWarningsOf = ({ diagnostics, seed, schedule }: RunResult, index: number): WorkWarning[] =>
   onePerSubject(diagnostics.filter(isAboutWork)).map(({ code, subject, message, cause }) => ({
-    ...warning(code, subject, message, cause),
+    code,
+    subject,
+    ...(cause !== undefined && { cause }),
+    message,
     count: 1,
     index,
     seed,

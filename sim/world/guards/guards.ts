@@ -1,4 +1,5 @@
 /** The guards of a world's custom actors, and their warnings. */
+import { exceptionFor } from '../../base/diagnostics/exceptions.ts';
 import { MODEL, type Actor } from '../actor.ts';
 import { ActorGuard } from './actor-guard.ts';
 import { mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
@@ -13,8 +14,6 @@ import type { World } from '../world.ts';
 export class Guards {
   /** Present while the host's clocks, randomness, timers and console are simulated. */
   host: SimulatedHost | undefined = undefined;
-  /** The kinds of dropped callback that change no verdict. Those that the scenario itself lists give no warning either. */
-  readonly harmless = new Map<string, 'accepted' | 'declared'>();
   /** Whether to look for checks whose inputs never change. */
   watchesInputs = true;
   /** Whether the result lists the fields of the final state. */
@@ -88,7 +87,7 @@ export class Guards {
       ...(this.host?.dropped.drops() ?? []),
       ...this.inSource.filter(({ code }) => code === 'host-async'),
     ]);
-    return dropped.find(({ subject }) => !this.harmless.has(subject));
+    return dropped.find((one) => exceptionFor(this.world.exceptions, one) === undefined);
   }
 
   /** Returns the payload that a model sends to node `to`. A custom actor gets a copy, because it may change it. */
@@ -103,7 +102,7 @@ export class Guards {
   warnings(): readonly ActorWarning[] {
     return mergeActorWarnings([
       ...[...this.inSource, ...(this.host?.warnings() ?? [])].filter(
-        ({ subject }) => this.harmless.get(subject) !== 'declared',
+        (one) => exceptionFor(this.world.exceptions, one) !== 'intended',
       ),
       ...this.sharedState.warnings(),
       ...[...this.byRole.values()].flatMap((guard) => guard.warnings()),

@@ -1,0 +1,33 @@
+/** The diagnostics of YAML designs, and of their predictions. */
+import { ADVICE, type DiagnosticRules } from './rule.ts';
+
+export const OF_DESIGNS = {
+  'lost-work': ADVICE,
+  'repeated-work': ADVICE,
+  'wrong-result': ADVICE,
+  'stuck-work': ADVICE,
+  overload: ADVICE,
+  'short-run': ADVICE,
+  'ineffective-setting': ADVICE,
+  'ambiguous-value': ADVICE,
+  'unplaced-component': ADVICE,
+  'hidden-duplicates': ADVICE,
+  'optimistic-default': ADVICE,
+  'reordered-work': ADVICE,
+  'half-done-work': ADVICE,
+  'killed-instance': ADVICE,
+  'dead-dependency': ADVICE,
+  'hidden-miss': ADVICE,
+  'late-completion': ADVICE,
+  'misrouted-work': ADVICE,
+  'distant-instances': ADVICE,
+  'oversized-pools': ADVICE,
+  saturated: ADVICE,
+  'near-saturation': ADVICE,
+  peak: ADVICE,
+  'replay-disagrees': ADVICE,
+  collapse: ADVICE,
+  undetermined: ADVICE,
+  shortened: ADVICE,
+  faults: ADVICE,
+} as const satisfies DiagnosticRules;

@@ -1,0 +1,29 @@
+/** What a kind of diagnostic means for the verdict. */
+
+/** It fails the run, as a check with this title. The subject of the diagnostic is the check's scope. */
+interface ViolationRule {
+  readonly severity: 'violation';
+  readonly check: string;
+  /** `eventually` marks a violation that a fault may cause for as long as it lasts. */
+  readonly kind: 'always' | 'eventually';
+}
+
+/** It leaves the run undecided, as a check with this title. */
+interface GapRule {
+  readonly severity: 'gap';
+  readonly check: string;
+  /** Set if another schedule can supply the evidence. A search is then undecided only if all its runs are. */
+  readonly dependsOnSchedule?: true;
+}
+
+/** It is printed as a warning, and changes no verdict. */
+interface AdviceRule {
+  readonly severity: 'advice';
+  /** Set if only the user knows whether it is a bug. Its message then says how to declare it intended. */
+  readonly dependsOnIntent?: true;
+}
+
+export type DiagnosticRule = ViolationRule | GapRule | AdviceRule;
+export type DiagnosticRules = Readonly<Record<string, DiagnosticRule>>;
+
+export const ADVICE = { severity: 'advice' } as const;
