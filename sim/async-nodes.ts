@@ -137,7 +137,12 @@ export function asyncNodes<S = Untyped, P = AnyProtocol>(
     oneOf(onExit, ['fail', 'stop', 'restart'], 'asyncNodes.onExit');
     if (phase !== undefined && typeof phase !== 'function')
       throw new ConfigError('asyncNodes.phase', phase, 'a function that returns the phase of a state');
-    const traits: AsyncTraits = { isInline: typeof main === 'function', storageErrors, mayExit: onExit !== 'fail' };
+    const traits: AsyncTraits = {
+      isInline: typeof main === 'function',
+      main,
+      storageErrors,
+      mayExit: onExit !== 'fail',
+    };
     const restarts = onExit === 'restart' && { supervisor: { first: 0 } };
     const own = { ...actor, ...(phase && { phase }), [ASYNC_NODE]: traits };
     Object.assign(own, defaultChecksOf(world as World, name, defaultChecks));

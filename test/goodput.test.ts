@@ -113,14 +113,7 @@ describe('the default recovery check', () => {
     expect(judged(service({ clients: false }), fault).verdicts).toEqual([]);
   });
 
-  test('becomes a warning if the clients send nothing after the faults', () => {
-    const ended = judged(service({ until: 8 }), fault);
-    expect(ended.verdicts).toEqual([]);
-    expect(ended.diagnostics).toContainEqual(
-      expect.objectContaining({
-        code: 'recovery-not-evaluated',
-        message: expect.stringContaining('clients sent no requests'),
-      }),
-    );
+  test('says nothing if the clients send nothing after the faults', () => {
+    expect(judged(service({ until: 8 }), fault)).toMatchObject({ verdicts: [], diagnostics: [] });
   });
 });

@@ -157,21 +157,6 @@ describe('a run', () => {
     );
   });
 
-  test('warns about anything that weakens its verdicts', () => {
-    expect(toy().diagnostics).toEqual([]);
-    expect(run({ ...toyScenario, checks: () => [], recovery: false }, { seed: 'x' }).diagnostics).toMatchObject([
-      { code: 'no-checks' },
-    ]);
-    const late = run(toyScenario, {
-      seed: 'x',
-      faults: [pause({ node: 'client', at: '8s', for: '1s' }), pause({ node: 'client', at: '11s', for: '1s' })],
-    });
-    expect(late.diagnostics).toMatchObject([
-      { code: 'recovery-not-evaluated', message: expect.stringContaining('2s longer') },
-      { code: 'fault-without-effect', subject: 'F2' },
-    ]);
-  });
-
   test('wraps an exception from user code in an error that says where it was thrown', () => {
     const broken = (part: 'build' | 'faults' | 'checks' | 'expect' | 'duration') => ({
       ...toyScenario,

@@ -2,8 +2,12 @@
 import { isAssertionName } from '../sim/check/core/assertions.ts';
 import { isCheckNamed } from '../sim/check/core/check-id.ts';
 import type { Verdict } from '../sim/check/core/verdict.ts';
+import { exceptionFor, withIntendedLine } from '../sim/base/diagnostics/exceptions.ts';
+import { NO_CHECKS } from '../sim/base/diagnostics/vacuity.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import { hint } from '../sim/base/nearest.ts';
+import { originOf } from '../sim/run/origins.ts';
+import { nemesisOf } from '../sim/run/topology-of.ts';
 import type { RunResult } from '../sim/run/result.ts';
 import { warnOnPass } from './pass-warnings.ts';
 import { commandOf, failureText } from './failure-text.ts';
@@ -39,11 +43,20 @@ const evaluated = (result: RunResult, exercised: boolean): readonly Verdict[] =>
     return result.healedAt !== undefined || (kind !== 'eventually' && kind !== 'slo');
   });
 
+function acceptsNoChecks(result: RunResult): boolean {
+  const scenario = originOf(result);
+  return scenario !== undefined && exceptionFor(nemesisOf(scenario, result.params).exceptions, NO_CHECKS) !== undefined;
+}
+
 /** Passes if every check held and none is undecided. */
 function toHold(received: unknown, options: HoldOptions = {}): MatcherResult {
   const result = resultFrom(typeof received === 'function' ? orAborted(received as () => unknown) : received, 'toHold');
   const broken = evaluated(result, options.exercised === true).filter(({ status }) => status !== 'held');
   const names = broken.map(({ check }) => check).join(', ');
+  if (result.verdicts.length + (result.notApplicable?.length ?? 0) === 0 && !acceptsNoChecks(result)) {
+    const headline = `${result.scenario} is undecided: ${withIntendedLine(NO_CHECKS.message, [NO_CHECKS])}`;
+    return { pass: false, message: () => failureText(headline, result, [], options.scenario) };
+  }
   if (broken.length === 0) warnOnPass(result);
   return {
     pass: broken.length === 0,

@@ -1,10 +1,9 @@
 /** Prints the warnings of the runs that pass a matcher, each once per scenario. */
 import { warningText } from '../reports/model/warning-sections.ts';
 import { valueAt } from '../sim/base/collections.ts';
-import { warningKey, type Warning } from '../sim/base/warning.ts';
+import { vacuityGaps, type Vacuity } from '../sim/base/diagnostics/vacuity.ts';
+import { warning, warningKey, type Warning } from '../sim/base/warning.ts';
 import type { RunResult } from '../sim/run/result.ts';
-import { NO_CHECKS, vacuityWarnings, type Vacuity } from '../sim/base/vacuity-warnings.ts';
-import { SKIPPED_CHECK } from '../sim/check/core/applicability.ts';
 import { mergeVacuity, vacuityOf } from '../sim/run/vacuity.ts';
 
 /**
@@ -28,7 +27,7 @@ const inProperties = new Set<string>();
 export const expectManyRuns = (scenario: string): void => void inProperties.add(scenario);
 
 export function warnOnPass(result: RunResult): void {
-  const { scenario, verdicts, notApplicable = [], actorWarnings = [], diagnostics } = result;
+  const { scenario, verdicts, notApplicable = [], actorWarnings = [] } = result;
   const unreached = [
     ...verdicts.filter(({ kind, status }) => kind === 'sometimes' && status === 'violated'),
     ...notApplicable.filter(({ unmet }) => unmet),
@@ -45,18 +44,13 @@ export function warnOnPass(result: RunResult): void {
     (name) => !verdicts.some(({ check, status }) => check === name && status === 'held'),
   );
   const isDue = (runs: number): boolean => passes.count >= runs || !inProperties.has(scenario);
-  const warnings: readonly Warning[] = [
-    ...actorWarnings,
-    ...diagnostics.filter(({ code }) => code === 'hanging-operation'),
-    // The other runs of a property evaluate what its storms skip.
-    ...diagnostics.filter(({ code }) => code === SKIPPED_CHECK && !inProperties.has(scenario)),
-    ...(verdicts.length + notApplicable.length === 0 ? [NO_CHECKS] : []),
-    ...vacuityWarnings(
-      isDue(PROPERTY_RUNS.vacuity) ? passes.vacuity : undefined,
-      isDue(PROPERTY_RUNS.sometimes) ? passes.unreached : [],
-      passes.count === 1 ? 'this run' : `the first ${passes.count} runs`,
-    ),
-  ];
+  // A later run may still supply the evidence, so only a search can call these gaps.
+  const untested = vacuityGaps(
+    isDue(PROPERTY_RUNS.vacuity) ? passes.vacuity : undefined,
+    isDue(PROPERTY_RUNS.sometimes) ? passes.unreached : [],
+    passes.count === 1 ? 'this run' : `the first ${passes.count} runs`,
+  ).map(({ code, subject, message }) => warning('untested-so-far', subject, message, code));
+  const warnings: readonly Warning[] = [...actorWarnings, ...untested];
   for (const one of warnings.filter((each) => !passes.printed.has(warningKey(each)))) {
     passes.printed.add(warningKey(one));
     console.warn(`warning: ${scenario}: ${warningText(one)}`);

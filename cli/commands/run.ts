@@ -101,11 +101,6 @@ export async function runScenarios(args: RunArguments, call: Call): Promise<Exit
       runLoaded(loaded, settings, { terminal, of });
     return watchScenarios({ words: args.scenarios, project, run }, terminal);
   }
-  if (!isNamed && project === undefined)
-    terminal.err(
-      'running all bundled scenarios, because no file here is named like shop.orrery.yaml or shop.orrery.ts\n' +
-        'to run your own file, rename it or pass its path: orrery run FILE',
-    );
   const invalid: BrokenEntry[] = [];
   const words = project?.files.map((file) => relative('.', file)) ?? args.scenarios;
   const loaded = await resolveScenarios(words, (word, error) => {
@@ -117,18 +112,20 @@ export async function runScenarios(args: RunArguments, call: Call): Promise<Exit
   return runLoaded(loaded, settings, { terminal, of: project && `project ${project.root}` }, invalid);
 }
 
-/** Returns the enclosing project, if there is one. */
-function projectToRun({ terminal, configuration }: Call): Project | undefined {
+/** @throws Exit if there is no scenario file to run. A CI job must not pass on the bundled scenarios instead. */
+function projectToRun({ terminal, configuration }: Call): Project {
   const project = projectAt(process.cwd(), configuration);
   if (project?.isCutShort)
     terminal.err(
       `warning: ${project.root} has too many folders to scan; list the scenario files in orrery.config.json`,
     );
-  if (project?.files.length !== 0) return project;
-  throw new Exit(
-    ExitCode.nothingMatched,
-    `project ${project.root} has no scenarios. Create one with orrery init, or pass --bundled to run the bundled ones`,
-  );
+  if (project !== undefined && project.files.length > 0) return project;
+  const problem =
+    project === undefined
+      ? 'no file here is named like shop.orrery.yaml or shop.orrery.ts'
+      : `project ${project.root} has no scenarios`;
+  const remedy = 'Pass the path of a file, create one with orrery init, or pass --bundled to run the bundled scenarios';
+  throw new Exit(ExitCode.nothingMatched, `${problem}. ${remedy}`);
 }
 
 /** `invalid` has an entry for each file that could not be loaded. */

@@ -1,6 +1,7 @@
 /** `orrery search`: generates fault schedules to find failures, and shrinks each failure. */
 import { dirname, join } from 'node:path';
 import { printable } from '../../explain/base/printable.ts';
+import { ruleOf } from '../../sim/base/diagnostics/diagnostic.ts';
 import { reviewWarnings, type Warning, type WarningPolicy } from '../../sim/base/warning.ts';
 import { ConfigError, readParams, type Finding } from '../../sim/index.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
@@ -308,9 +309,11 @@ function saveRepro(finding: Finding, file: SearchFile, { one }: SearchPlan, file
 function warningPrinter(notices: Warning[], policy: WarningPolicy, { err }: Terminal): (warning: Warning) => void {
   const most = notices.length + MAX_WARNINGS;
   return ({ code, subject, message }) => {
-    if (notices.length >= most || notices.some((one) => one.message === message)) return;
+    const isAdvice = ruleOf(code).severity === 'advice';
+    if ((isAdvice && notices.length >= most) || notices.some((one) => one.message === message)) return;
     notices.push({ code, subject, message });
-    if (reviewWarnings(notices.slice(-1), policy).warnings.length > 0) err(printable(`warning: ${message}`));
+    if (isAdvice && reviewWarnings(notices.slice(-1), policy).warnings.length > 0)
+      err(printable(`warning: ${message}`));
   };
 }
 

@@ -35,6 +35,7 @@ const BY_STATUS: Readonly<Record<ReportStatus, ExitCode>> = {
   interrupted: ExitCode.interrupted,
   empty: ExitCode.nothingMatched,
   passed: ExitCode.asExpected,
+  completed: ExitCode.asExpected,
 };
 
 export const exitCodeFor = (...statuses: readonly ReportStatus[]): ExitCode =>

@@ -77,7 +77,7 @@ function runOne(one: LoadedScenario, plan: RunPlan, write: Write, report: Report
     ...(repro && replayOptionsOf(repro)),
     seed,
     params: { ...repro?.params, ...params },
-    ...(faults === undefined ? {} : { faults, baseline: true }),
+    ...(faults === undefined ? {} : { faults, baseline: true, listsFaults: repro === undefined }),
   };
   // Tests ensure that tracing does not change the digest of a bundled scenario or of programs. A user's actors can mutate
   // the messages that a trace keeps, so they must run twice.

@@ -44,7 +44,7 @@ export function growingQueues(result: RunResult, since: Micros): Symptom[] {
     const bucket = max.findIndex((level, i) => i >= start && level >= mark);
     if (bucket < 0) return [];
     const drains = series.values.some((level, i) => i > max.indexOf(peak) && level < mark / 2);
-    const text = `${queueName(result, scope, name)} exceeds ${grouped(mark)}, peaks at ${grouped(peak)}${drains ? '' : ' and does not drain'}`;
+    const text = `${queueName(result, scope, name)} exceeds ${grouped(mark)}, peaks at ${grouped(peak)}${drains ? '' : ' and has not drained when the run ends'}`;
     return [{ at: Math.min(result.engine.reached, (bucket + 1) * bucketUs), node: scope, text, peak }];
   });
   return onePerComponent(

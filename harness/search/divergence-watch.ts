@@ -1,5 +1,6 @@
 /** Notices schedules that give different results in two runs, which invalidates a search. */
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
+import type { Warning } from '../../sim/base/warning.ts';
 import type { SearchSpace, Trial } from '../../sim/internal.ts';
 import type { TriagedOutcome } from '../../sim/search/known/triage.ts';
 import { runSchedule, type ScheduleOptions } from '../../sim/search/tasks.ts';
@@ -38,7 +39,7 @@ export class DivergenceWatch {
     this.warned.add('field');
     const field = divergentFieldOf(scenario, optionsOf(trial));
     if (field !== undefined)
-      this.warn(warning('unrepeatable-schedule', trial.seed, `two runs with seed ${trial.seed} differ: ${field}`));
+      this.warn(diagnostic('unrepeatable-schedule', trial.seed, `two runs with seed ${trial.seed} differ: ${field}`));
   }
 
   private warnOfSchedule(seed: string): void {
@@ -48,6 +49,6 @@ export class DivergenceWatch {
       ? ''
       : '. --check-determinism compares a sample of the schedules event by event';
     const message = `the schedule with seed ${seed} gave different results in two runs, so the scenario may not be deterministic${advice}`;
-    this.warn(warning('unrepeatable-schedule', seed, message));
+    this.warn(diagnostic('unrepeatable-schedule', seed, message));
   }
 }

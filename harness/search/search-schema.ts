@@ -97,6 +97,7 @@ export const coverage = v.object({
     }),
   ),
   unrepeatable: v.optional(count),
+  intended: v.optional(recordOf(count)),
   ownSometimes: v.optional(recordOf(v.object({ runs: count, held: count }))),
   workWarnings: v.optional(
     v.array(

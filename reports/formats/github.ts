@@ -4,6 +4,7 @@
  */
 import { isBroken, nameOf, type ReportEntry, seedOf } from '../model/entry.ts';
 import { locatedSentence } from '../../explain/facts/headline.ts';
+import { isSuccess } from '../model/report.ts';
 import { runOutline } from '../model/run-outline.ts';
 import { formatOutcome } from '../views/outcome.ts';
 import { annotation } from './annotation.ts';
@@ -16,7 +17,7 @@ export function githubReport(entries: readonly ReportEntry[]): string {
 
 function errorOf(entry: ReportEntry): string[] {
   const { status, findings } = runOutline(entry);
-  if (status === 'passed') return [];
+  if (isSuccess(status)) return [];
   const title = isBroken(entry) || status === 'not deterministic' ? status : formatOutcome(entry.result);
   const lines = isBroken(entry) ? entry.error.split('\n') : [entry.divergence ?? locatedSentence(entry.result)];
   const sentences = new Set([...lines, ...findings.map((one) => one.message)]);

@@ -7,7 +7,7 @@ import { PLAIN } from '../base/paint.ts';
 import { errorOf, isBroken, nameOf, type ReportEntry, seedOf } from '../model/entry.ts';
 import { locatedSentence } from '../../explain/facts/headline.ts';
 import { escapeMarkup } from '../base/markup.ts';
-import { markOfStatus, type Outline, type ReportStatus, type Section } from '../model/report.ts';
+import { isSuccess, markOfStatus, type Outline, type ReportStatus, type Section } from '../model/report.ts';
 import { replayOutcomeText, runOutline } from '../model/run-outline.ts';
 import { runSections } from '../model/run-sections.ts';
 import { warningSection } from '../model/warning-sections.ts';
@@ -69,7 +69,7 @@ export function junitProblem(
   sections: readonly Section[],
   type: string = status === 'error' ? status : markOfStatus(status),
 ): JunitProblem | undefined {
-  if (status === 'passed') return undefined;
+  if (isSuccess(status)) return undefined;
   const lines = sections.flatMap((section) => sectionLines(section, PLAIN, Infinity));
   return { element: status === 'error' ? status : 'failure', message, type, lines };
 }

@@ -191,7 +191,7 @@ export function seedReport(result: RunResult, options: HtmlOptions): string {
 
 function titleOf(result: RunResult): string {
   const { verdict } = headline(result);
-  const outcome = runStatus(result) === 'passed' && result.verdicts.length > 0 ? result.status : outcomeOf(result);
+  const outcome = runStatus(result) === 'passed' ? result.status : outcomeOf(result);
   const subject = verdict === undefined ? outcome : `${outcome}: ${verdict.check}`;
   return printable(clipped(`${result.scenario} · ${subject}`, 200));
 }

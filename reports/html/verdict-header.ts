@@ -4,6 +4,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { failureText } from '../../explain/facts/headline.ts';
 import { datedHeadline } from '../../explain/trace/dated-headline.ts';
 import { locationOf } from '../../explain/base/source-location.ts';
+import { isSuccess } from '../model/report.ts';
 import { runStatus } from '../model/run-outline.ts';
 import type { HtmlOptions } from './report.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
@@ -25,7 +26,7 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
   const diagnosis = result.evidence?.proof?.experiment.diagnosis;
   const varied = result.diagnostics?.find(({ code }) => code === 'varied-timing');
   return html`<header
-    class="run-header is-${runStatus(result) === 'passed' || status === 'undecided' ? status : 'violated'}"
+    class="run-header is-${isSuccess(runStatus(result)) || status === 'undecided' ? status : 'violated'}"
   >
     <div class="row">
       <h1>${isolated(title ?? scenario)}</h1>

@@ -8,7 +8,15 @@ import type { Overview } from './overview.ts';
 import type { RegressionText } from '../base/regression-block.ts';
 
 /** The exit code follows from it. A run has `passed` if its outcome is the one that its scenario expects. */
-export type ReportStatus = 'passed' | 'failed' | 'undecided' | 'not deterministic' | 'interrupted' | 'empty' | 'error';
+export type ReportStatus =
+  | 'passed'
+  | 'completed'
+  | 'failed'
+  | 'undecided'
+  | 'not deterministic'
+  | 'interrupted'
+  | 'empty'
+  | 'error';
 
 /** Describes something that a command has not tested. Unlike a warning, it is listed only in its report. */
 export const untested = (code: string, subject: string, message: string): Warning => ({ code, subject, message });
@@ -34,6 +42,8 @@ export interface Outline extends WarningReview {
   readonly findings: readonly OutlineFinding[];
   /** For a fault search, what broke, the worst first. */
   readonly groups?: readonly OutlineGroup[];
+  /** The gaps of a search as a whole, which keep it from passing. */
+  readonly gaps?: readonly Warning[];
   /** The checks without a verdict, and the faults, calls and routes that were not tried. `isData` marks data that was not compared. */
   readonly untested: readonly (Warning & { readonly isData?: true })[];
 }
@@ -166,6 +176,9 @@ export const documentSections = ({ sections }: Report, leading = LEADING): reado
     .filter(({ blocks, remarks }) => blocks.length > 0 || remarks !== undefined)
     .sort((a, b) => leading.indexOf(b.kind) - leading.indexOf(a.kind));
 
+/** A run without checks has `completed`: its exit code is 0, but it has not passed anything. */
+export const isSuccess = (status: ReportStatus): boolean => status === 'passed' || status === 'completed';
+
 /** Returns the status of a verdict that has the same mark and colour. */
 export const markOfStatus = (status: ReportStatus): Status =>
-  status === 'passed' ? 'held' : ['undecided', 'interrupted', 'empty'].includes(status) ? 'undecided' : 'violated';
+  isSuccess(status) ? 'held' : ['undecided', 'interrupted', 'empty'].includes(status) ? 'undecided' : 'violated';

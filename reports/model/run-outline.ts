@@ -6,8 +6,10 @@ import { runWarnings, type RunWarning } from '../summary/warnings.ts';
 import type { BrokenEntry, RunEntry } from './entry.ts';
 import { untested, type Outline, type ReportStatus } from './report.ts';
 
-export const runStatus = ({ expectation, status, review }: RunResult): ReportStatus =>
-  expectation.met && review?.failsStrict !== true ? 'passed' : status === 'undecided' ? status : 'failed';
+export function runStatus({ expectation, status, review, verdicts }: RunResult): ReportStatus {
+  if (!expectation.met || review?.failsStrict) return status === 'undecided' ? status : 'failed';
+  return verdicts.length === 0 ? 'completed' : 'passed';
+}
 
 export const codedWarnings = (all: readonly RunWarning[]): readonly Warning[] =>
   all.map(({ code, rule = code, subject = '', message, cause }) => ({

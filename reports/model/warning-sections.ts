@@ -1,4 +1,6 @@
 /** The sections about warnings, which every command shares. */
+import { ruleOf } from '../../sim/base/diagnostics/diagnostic.ts';
+import { sift, withIntendedLine, type Exceptions } from '../../sim/base/diagnostics/exceptions.ts';
 import { hint } from '../../sim/base/nearest.ts';
 import { oneLine } from '../../sim/base/text.ts';
 import {
@@ -9,7 +11,16 @@ import {
   type WarningPolicy,
   type WarningReview,
 } from '../../sim/base/warning.ts';
-import { caveatBlock, listBlock, plainSection, snippetBlock, type Outline, type Section } from './report.ts';
+import {
+  caveatBlock,
+  listBlock,
+  plainSection,
+  snippetBlock,
+  type Block,
+  type Outline,
+  type ReportStatus,
+  type Section,
+} from './report.ts';
 
 export const KNOWN_FILE = 'orrery.known.yaml';
 
@@ -29,6 +40,8 @@ export const warningSection = ({ warnings }: WarningReview): Section => ({
   title: 'Warnings',
   blocks: [caveatBlock('', warnings.map(warningText))],
 });
+
+export const searchGapBlock = ({ gaps = [] }: Outline): Block => listBlock('undecided', gaps.map(warningText));
 
 /** The number of matched warnings that an entry lists. */
 const MAX_MATCHED = 5;
@@ -65,12 +78,29 @@ export function acceptanceSection({ warnings, accepted = [], failsStrict }: Warn
   );
 }
 
-/** Applies a policy to the outline of a search. */
-export function reviewed(outline: Outline, policy: WarningPolicy | undefined): Outline {
-  const review = reviewWarnings(outline.warnings, policy);
+/** Returns the status of a search that would have passed. */
+function statusWith(deciding: readonly Warning[], { failsStrict }: WarningReview): ReportStatus {
+  if (deciding.some(({ code }) => ruleOf(code).severity === 'violation')) return 'failed';
+  if (deciding.length > 0) return 'undecided';
+  return failsStrict ? 'failed' : 'passed';
+}
+
+/** Applies a policy, and the keys that the scenario lists as `intended`, to the diagnostics of a search. */
+export function reviewed(
+  outline: Outline,
+  policy: WarningPolicy | undefined,
+  intended: readonly string[] = [],
+): Outline {
+  const exceptions: Exceptions = new Map();
+  for (const entry of policy?.accepted ?? []) exceptions.set(warningKey(entry), 'accepted');
+  for (const key of intended) exceptions.set(key, 'intended');
+  const { deciding, warnings } = sift(outline.warnings, exceptions);
+  const review = reviewWarnings(warnings, policy);
+  const gaps = deciding.map((one) => ({ ...one, message: withIntendedLine(one.message, [one]) }));
   return {
     ...outline,
     ...review,
-    status: review.failsStrict && outline.status === 'passed' ? 'failed' : outline.status,
+    ...(gaps.length > 0 && { gaps }),
+    status: outline.status === 'passed' ? statusWith(deciding, review) : outline.status,
   };
 }

@@ -1,4 +1,5 @@
 /** The report of an exploration of event orders: the violated checks with their orders, and the coverage. */
+import { NO_CHECKS } from '../../sim/base/diagnostics/vacuity.ts';
 import type { OrderFinding } from '../../sim/search/orders/order-finding.ts';
 import type { OrderSummary } from '../../sim/search/orders/explore-orders.ts';
 import { counted, grouped, length } from '../../explain/base/quantity.ts';
@@ -12,7 +13,7 @@ import {
   type Report,
   type Section,
 } from '../model/report.ts';
-import { acceptanceSection, reviewed, warningSection } from '../model/warning-sections.ts';
+import { acceptanceSection, reviewed, searchGapBlock, warningSection } from '../model/warning-sections.ts';
 import { firstLines, joinedBlock } from './brief-lists.ts';
 import { momentText, noVerdictBlocks } from './finding-text.ts';
 import { fixedDrawsText } from './fixed-draws.ts';
@@ -135,7 +136,7 @@ export function orderReport({ summary, findings, notices = [], policy }: OrderEn
   const unreviewed: Outline = {
     status: statusOfCounts(summary) ?? (summary.runs === 0 ? 'empty' : 'passed'),
     findings: findings.map(({ finding: { property: check, message, violation } }) => ({ check, message, violation })),
-    warnings: [...notices, ...(summary.actorWarnings ?? [])],
+    warnings: [...(summary.lacksChecks ? [NO_CHECKS] : []), ...notices, ...(summary.actorWarnings ?? [])],
     untested: [
       ...undecidedChecks(reasons),
       ...unreachedChecks(neverHappened),
@@ -146,6 +147,7 @@ export function orderReport({ summary, findings, notices = [], policy }: OrderEn
   const blocks = [
     listBlock('question', question, []),
     listBlock('settings', `seed ${seed}; ${counted(schedule.length, 'fault')} in every run`, []),
+    searchGapBlock(outline),
     ...noVerdictBlocks(reasons, 'order'),
     (summary.complete ? listBlock : caveatBlock)('coverage', completenessText(summary)),
     caveatBlock('not evaluated', safetyOnly.length === 0 ? [] : `${safetyOnly.join(', ')}: ${advice}`),

@@ -15,7 +15,7 @@ import { untestedFaults } from './gap-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
 import { assumptionWarnings } from './timing-texts.ts';
 import { failsSearch, toleranceStatus, untestedTolerances } from './tolerance-report.ts';
-import { vacuousPassWarnings } from './vacuous-pass.ts';
+import { evidenceGaps } from './search-gaps.ts';
 import type { SearchEntry } from './search-entry.ts';
 
 type Counts = Pick<SearchSummary, 'held' | 'violated' | 'broke' | 'undecided' | 'unjudged'>;
@@ -115,8 +115,9 @@ export function searchOutline(entry: SearchEntry): Outline {
   const findings = entry.findings.filter(({ finding }) => failsSearch(finding, summary));
   const { coverage, experiments } = summary;
   const notAnalysed = `${counted(unexamined, 'more failure')} not analysed, because the search ended first`;
+  const status = statusOf(entry);
   const outline: Outline = {
-    status: statusOf(entry),
+    status,
     findings: findings.map(({ finding, evidence }) => ({
       check: finding.property,
       message: withSourceLine(finding.message, sourceLineOf(evidence)),
@@ -143,7 +144,7 @@ export function searchOutline(entry: SearchEntry): Outline {
         message: `in ${count} of ${counted(summary.schedules, 'schedule')}, for example: ${message}`,
       })),
       ...(coverage.actorWarnings ?? []),
-      ...(statusOf(entry) === 'passed' ? vacuousPassWarnings(entry) : []),
+      ...(status === 'passed' && summary.tolerances === undefined ? evidenceGaps(entry) : []),
       ...experimentWarnings(entry),
       ...routeWarnings(entry),
       ...reviewedGaps(entry),
@@ -164,5 +165,5 @@ export function searchOutline(entry: SearchEntry): Outline {
       ...(summary.tolerances ? untestedTolerances(summary.tolerances) : assumptionWarnings(summary)),
     ],
   };
-  return reviewed(outline, entry.policy);
+  return reviewed(outline, entry.policy, Object.keys(coverage.intended ?? {}));
 }

@@ -13,11 +13,12 @@ import {
   verboseOnly,
   type Block,
   type Report,
+  type Outline,
   type ReportStatus,
   type Section,
 } from '../model/report.ts';
 import type { CheckRow } from '../model/overview.ts';
-import { acceptanceSection, warningSection } from '../model/warning-sections.ts';
+import { acceptanceSection, searchGapBlock, warningSection } from '../model/warning-sections.ts';
 import { failedRouteLines, rejectionNotes, sessionsHeadline } from '../summary/sessions.ts';
 import { firstLines, joinedBlock, truncatedList } from './brief-lists.ts';
 import { callSection } from './call-texts.ts';
@@ -74,7 +75,7 @@ export function searchReport(entry: SearchEntry): Report {
         ),
       ),
       ...experimentSections(summary),
-      ...totalSections(entry, outline.status, overview.checks),
+      ...totalSections(entry, outline, overview.checks),
       ...coverageSections(summary),
       runSection(summary),
     ],
@@ -229,7 +230,8 @@ function gapBlocks(summary: SearchSummary, status: ReportStatus): readonly Block
   ];
 }
 
-function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonly CheckRow[]): readonly Section[] {
+function totalSections(entry: SearchEntry, outline: Outline, checks: readonly CheckRow[]): readonly Section[] {
+  const { status } = outline;
   const { summary } = entry;
   const { coverage, question, seed, profile, strategy = 'random', from, isExercise } = summary;
   const [failures, ...work] = workTexts(summary);
@@ -257,6 +259,7 @@ function totalSections(entry: SearchEntry, status: ReportStatus, checks: readonl
       : verboseOnly(listBlock('faults injected', isExercise ? [] : faultTimeTexts(coverage, from === undefined))),
     joinedBlock('never reached', summary.gaps.sometimes),
     listBlock('assumed', assumptionsText(summary)),
+    searchGapBlock(outline),
     ...gapBlocks(summary, status),
   ];
   const totals: Section = {

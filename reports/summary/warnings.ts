@@ -130,11 +130,11 @@ function faultWarning(
   components: readonly RunComponent[],
 ): readonly RunWarning[] {
   const { id, text, at, nodes, effects } = fault;
-  // `result.diagnostics` already has the faults that start after the end.
-  if (at >= result.engine.reached) return [];
+  if (result.verdicts.some(({ type, scope }) => type === 'fault-missed' && scope === id)) return [];
   const warn = (reason: string): readonly RunWarning[] => [
     { code: 'fault-without-effect', subject: id, message: `fault ${id} (${text}) had no effect${reason}` },
   ];
+  if (at >= result.engine.reached) return warn(': it begins after the end of the run');
   if (effects === 0) {
     const kind = faultsById(result).get(id)?.['kind'];
     return warn(kind === 'clock-offset' || kind === 'clock-step' ? clockAdvice(fault, components) : '');

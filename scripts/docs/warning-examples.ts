@@ -223,21 +223,6 @@ const FLAWS: readonly WarningExample[] = [
     components: ['api: { type: server, calls: { db: { share: 0.001% } } }', 'db: { type: kv store }'],
     fix: ['0.001%', '10%'],
   },
-  {
-    code: 'fault-without-effect',
-    meaning:
-      'A fault changed nothing, hit only nodes that got no traffic from then on, or names an instance that only another variant has.',
-    components: ['api: { type: server, calls: db }', 'db: { type: kv store }'],
-    faults: '{ link delay: users -> db, by: 50ms, at: 3s, for: 1s }',
-    fix: ['users -> db', 'api -> db'],
-  },
-  {
-    code: 'no-checks',
-    meaning: 'The run has evaluated no check.',
-    components: ['api: { type: server }'],
-    checks: '',
-    fix: ['checks: []', 'checks: [availability: 99%]'],
-  },
 ];
 
 /** The examples by the source of their warning. */

@@ -36,6 +36,7 @@ interface Compiled {
   readonly load: (loop: NodeLoop, globals?: FurtherGlobals) => Main;
   /** The digests of the project's files, by absolute path. */
   readonly digests: ReadonlyMap<string, string>;
+  readonly code: string;
 }
 
 const compiled = new Map<string, Compiled>();
@@ -209,7 +210,7 @@ function compile(file: string, origin: FileOrigin): Compiled {
     loop.fail(error);
     throw error;
   };
-  return { load, digests };
+  return { load, digests, code };
 }
 
 function locate(main: unknown, { folder, field }: Omit<FileOrigin, 'parameter'>): string {
@@ -248,9 +249,10 @@ export function mainOfFile(world: World, main: unknown, origin: FileOrigin): Com
   const { relative } = builtIn('node:path');
   const { folder, field } = origin;
   const path = locate(main, origin);
-  const { load, digests } = valueAt(compiled, `${origin.isBrowser ? 'browser' : 'node'} ${path}`, () =>
+  const { load, digests, code } = valueAt(compiled, `${origin.isBrowser ? 'browser' : 'node'} ${path}`, () =>
     withRealHost(() => compile(existing(path, main, field), origin)),
   );
   for (const [file, digest] of digests) world.uses.set(relative(folder, file).replaceAll('\\', '/'), digest);
+  world.guards.fileCode.add(code);
   return load;
 }

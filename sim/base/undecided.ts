@@ -8,7 +8,6 @@ export type UndecidedCode =
   | 'state-unreadable'
   | 'fault-never-heals'
   | 'total-outage'
-  | 'fault-missed'
   | 'run-too-short'
   | 'no-baseline'
   | 'work-pending'

@@ -6,6 +6,7 @@
  * A system therefore counts as not recovered only if the run continues long enough and shows no sign of improvement.
  * Even then it may only be waiting for a timer, such as a breaker's or a DNS record's, unless overload sustains the failure.
  */
+import { conditionsOf, withExtension } from '../base/run-seed.ts';
 import { durationText, ms, s, type Micros } from '../base/time.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
@@ -69,6 +70,25 @@ export function aftermathOf(result: RunResult): Aftermath {
     return persistence(result, affected, from);
   });
   return states.find(({ status }) => status === 'not recovered') ?? (states[0] as Aftermath);
+}
+
+/** A longer run adds the length of the run, and at least this time. */
+const LEAST_ADDED: Micros = s(30);
+
+/**
+ * Decides about a run that has not recovered. One run cannot tell that from a backlog whose turning point lies after its end, so
+ * only a longer one, with its load, can show that the failure lasts. `runWith` repeats the run with another seed.
+ */
+export function confirmedAftermath(result: RunResult, runWith: (seed: string) => RunResult | undefined): Aftermath {
+  const { base, extension } = conditionsOf(result.seed);
+  const by = (extension?.by ?? 0) + Math.max(result.engine.reached, LEAST_ADDED);
+  const longer = runWith(withExtension(base, { by, hasLoad: true }));
+  if (longer === undefined) return undecided('goodput is still low when the run ends, and a longer run has failed');
+  const loadOf = ({ operations }: RunResult): Micros => lastStart(userRequests(operations));
+  const later = aftermathOf(longer);
+  const isBlocked = longer.operations.some(({ outcome }) => outcome === 'pending');
+  if (later.status !== 'not recovered' || isBlocked || loadOf(longer) > result.engine.reached) return later;
+  return undecided('goodput is still low when the load ends; make the load last longer');
 }
 
 /** Decides whether the low goodput of one client group, from the time `from` on, shows no sign of ending. */

@@ -1,5 +1,6 @@
 /** Builds the result of a run whose checks have their verdicts. */
 import { keepCost } from '../base/run-cost.ts';
+import type { Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import { guarded } from '../base/guarded.ts';
 import type { Micros } from '../base/time.ts';
 import { asWarning } from '../base/warning.ts';
@@ -49,6 +50,8 @@ export interface Finished {
   readonly isAborted?: boolean;
   readonly notApplicable: NonNullable<RunResult['notApplicable']>;
   readonly verdicts: readonly Verdict[];
+  /** What the evaluation of the checks has noticed. */
+  readonly diagnostics?: readonly Diagnostic[];
   readonly engine: EngineStatistics;
   readonly audits?: readonly ReturnType<Audit['begin']>[];
   readonly order?: ChosenOrder | undefined;
@@ -74,12 +77,13 @@ export function conclude(
   const staleness = findings.flatMap((one) => one.staleness ?? []);
   const diagnostics = [
     ...guarded('warnings', () => scenarioWarnings(scenario, params)),
-    ...(run.isAborted ? [] : warningsOf(world, run, engine.reached)),
+    ...(run.isAborted ? [] : warningsOf(world)),
+    ...(run.diagnostics ?? []),
     ...(run.board.steadyState?.warnings(verdicts) ?? []),
     ...findings.flatMap(({ warnings = [] }) => warnings.map(asWarning)),
   ];
-  const judgement = judge(diagnostics, world);
-  const judged = run.isAborted ? run : { ...run, verdicts: [...verdicts, ...judgement.verdicts] };
+  const judgement = judge(verdicts, diagnostics, world);
+  const judged = run.isAborted ? run : { ...run, verdicts: judgement.verdicts };
   return {
     schemaVersion: RESULT_SCHEMA_VERSION,
     version: VERSION,

@@ -1,21 +1,19 @@
 /** The one place where diagnostics become verdicts: a violation fails the run, and a gap leaves it undecided. */
 import { groupBy } from '../base/collections.ts';
 import { ruleOf, type Diagnostic, type GapCode } from '../base/diagnostics/diagnostic.ts';
-import { exceptionFor, intendedLine } from '../base/diagnostics/exceptions.ts';
+import { sift, withIntendedLine } from '../base/diagnostics/exceptions.ts';
 import type { DiagnosticRule } from '../base/diagnostics/rule.ts';
+import { undecided } from '../base/undecided.ts';
 import { warningKey, type Warning } from '../base/warning.ts';
 import type { Verdict, Witness } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 
 export interface Judgement {
-  /** One for each code and subject. */
+  /** Those of the checks, and one for each code and subject. */
   readonly verdicts: readonly Verdict[];
   /** The advice, and the diagnostics that the project accepts. */
   readonly warnings: readonly Warning[];
 }
-
-const withLine = (message: string, all: readonly Diagnostic[]): string =>
-  `${message}. If that is intended, add ${intendedLine(all)}`;
 
 /** The diagnostics have one code and subject. */
 function verdictOn(alike: readonly Diagnostic[], rule: DiagnosticRule, { now }: Pick<World, 'now'>): Verdict | [] {
@@ -24,8 +22,13 @@ function verdictOn(alike: readonly Diagnostic[], rule: DiagnosticRule, { now }: 
   const { code, subject, cause, evidence } = first;
   const scope = subject === '' ? '' : ` (${subject})`;
   const sentence = [...new Set(alike.map(({ message }) => message))].join('. ');
-  const named = { check: rule.check + scope, id: code + scope, type: code, ...(scope && { scope: subject }) };
-  const message = withLine(sentence, alike);
+  const named = {
+    check: rule.check === undefined ? subject : rule.check + scope,
+    id: code + scope,
+    type: code,
+    ...(scope && { scope: subject }),
+  };
+  const message = withIntendedLine(sentence, alike);
   if (rule.severity === 'gap') {
     const reason = code as GapCode;
     return {
@@ -45,16 +48,24 @@ function verdictOn(alike: readonly Diagnostic[], rule: DiagnosticRule, { now }: 
 function asAdvice(diagnostic: Diagnostic): Warning {
   const { evidence: _, ...one } = diagnostic;
   const rule = ruleOf(one.code);
-  return rule.severity === 'advice' && rule.dependsOnIntent ? { ...one, message: withLine(one.message, [one]) } : one;
+  return rule.severity === 'advice' && rule.dependsOnIntent
+    ? { ...one, message: withIntendedLine(one.message, [one]) }
+    : one;
 }
 
-export function judge(all: readonly Diagnostic[], world: Pick<World, 'exceptions' | 'now'>): Judgement {
-  const unintended = all.filter((one) => exceptionFor(world.exceptions, one) !== 'intended');
-  const decides = (one: Diagnostic): boolean =>
-    ruleOf(one.code).severity !== 'advice' && exceptionFor(world.exceptions, one) === undefined;
-  const groups = groupBy(unintended.filter(decides), ({ code, subject }) => warningKey({ code, subject }));
-  return {
-    verdicts: [...groups.values()].flatMap((alike) => verdictOn(alike, ruleOf(alike[0]?.code ?? ''), world)),
-    warnings: unintended.filter((one) => !decides(one)).map(asAdvice),
+export function judge(
+  verdicts: readonly Verdict[],
+  diagnostics: readonly Diagnostic[],
+  world: Pick<World, 'exceptions' | 'now'>,
+): Judgement {
+  const { deciding, warnings } = sift(diagnostics, world.exceptions);
+  const groups = groupBy(deciding, ({ code, subject }) => warningKey({ code, subject }));
+  const added = [...groups.values()].flatMap((alike) => verdictOn(alike, ruleOf(alike[0]?.code ?? ''), world));
+  const withGap = (verdict: Verdict): Verdict => {
+    const { reason, message = '' } = added.find(({ check }) => check === verdict.check) ?? {};
+    return reason === undefined || verdict.status !== 'held' ? verdict : { ...verdict, ...undecided(reason, message) };
   };
+  const isNew = (one: Verdict): boolean =>
+    one.status === 'violated' || verdicts.every(({ check }) => check !== one.check);
+  return { verdicts: [...verdicts.map(withGap), ...added.filter(isNew)], warnings: warnings.map(asAdvice) };
 }

@@ -3,13 +3,18 @@
  * run is repeated for longer, with its load. Goodput that stays low there is a violation, and a late recovery is a warning.
  * If the longer run shows neither, the check is undecided.
  */
+import { diagnostic, type Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import { durationText, instantText, ms, s, type Micros } from '../base/time.ts';
 import { undecided } from '../base/undecided.ts';
 import { warning, type Warning } from '../base/warning.ts';
 import type { RunView } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';
+import type { Fault } from '../faults/core/fault.ts';
+import { healedAt as timeOfHealing, type FaultSchedule } from '../faults/core/schedule.ts';
 import { clientNodeOf } from '../history/client-groups.ts';
+import type { World } from '../world/world.ts';
+import type { HistoryReaders } from './history-readers.ts';
 import type { ChangedRun } from './rerun.ts';
 import type { RunResult } from './result.ts';
 import { DEFAULT_RECOVERY } from './scenario.ts';
@@ -55,6 +60,27 @@ const hasPermanentFault = ({ faults }: RunView): boolean => faults.some(({ fault
 /** Returns whether longer runs show that goodput does not come back. */
 export const staysDown = (view: RunView, rerun: ChangedRun): boolean =>
   observeLonger(view, hasPermanentFault(view), rerun).outage?.status === 'violated';
+
+export interface RecoveredRun {
+  readonly world: World;
+  readonly view: RunView;
+  readonly planned: FaultSchedule;
+  readonly isListed: boolean;
+  readonly readers: HistoryReaders;
+  readonly rerun: ChangedRun;
+}
+
+/** Recovery is not required while a fault lasts. But a run without any other check must not end as a success with its clients down. */
+export function lastingOutage({ view, planned, readers, rerun }: RecoveredRun): readonly Diagnostic[] {
+  if (view.healedAt !== undefined || !readers.recoveries().some(({ status }) => status === 'not recovered')) return [];
+  const lasting = planned.filter((fault) => timeOfHealing([fault], view.end) === undefined);
+  const faults = planned.map((fault) => (lasting.includes(fault) ? ({ ...fault, stays: true } as Fault) : fault));
+  const later = rerun({ faults, checks: () => [goodputRecovers({ within: DEFAULT_RECOVERY })] });
+  if (!later?.verdicts.some(({ check, status }) => check === GOODPUT_RECOVERS && status === 'violated')) return [];
+  const fact = `goodput stays low until the end of the run, and ${lasting.map(({ id }) => id).join(', ')} never heals`;
+  const advice = 'If the system must survive that, give the fault `stays: true`';
+  return [diagnostic('unrecovered', '', `${fact}. ${advice}`)];
+}
 
 export function decideLateRecovery(missed: Verdict, view: RunView, rerun: ChangedRun): Decision {
   const isPermanent = hasPermanentFault(view);

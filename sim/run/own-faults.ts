@@ -3,6 +3,8 @@ import { canonicalJson } from '../base/json.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import { isStatedByStep } from './resolve-steps.ts';
+import type { RunOptions } from './run-options.ts';
+import type { Scenario } from './scenario.ts';
 
 /** A repro has the instant of a fault that its scenario states by a step. A smaller world may have no own faults at all. */
 function areOwnFaults(planned: FaultSchedule, ownFaults: () => readonly Fault[]): boolean {
@@ -30,3 +32,10 @@ export const originOf = (
   isBaseline: faults?.length === 0 && (baseline ?? ownFaults().length > 0),
   hasOwnFaults: () => faults === undefined || areOwnFaults(planned, ownFaults),
 });
+
+/** Returns whether the user has chosen the faults of a run, and not a search, a property, a measurement or a rerun. */
+export function hasListedFaults({ seed }: Scenario, options: RunOptions, hasOwnFaults: () => boolean): boolean {
+  const { reruns, experiment, director, operations, faults, listsFaults = false } = options;
+  if (reruns === false || (experiment ?? director ?? operations) !== undefined) return false;
+  return listsFaults || ((faults === undefined || options.seed === seed) && hasOwnFaults());
+}

@@ -2,6 +2,8 @@
  * The default recovery check. In addition to its own checks, a scenario with clients must recover its goodput after the
  * last fault heals. If it states no deadline, late-recovery.ts decides about a run that misses the default one.
  */
+import { diagnostic, type Diagnostic } from '../base/diagnostics/diagnostic.ts';
+import { exceptionFor } from '../base/diagnostics/exceptions.ts';
 import { ConfigError } from '../base/errors.ts';
 import { guarded } from '../base/guarded.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
@@ -13,7 +15,7 @@ import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 import type { RequestTotals } from './history-readers.ts';
-import { decideLateRecovery } from './late-recovery.ts';
+import { decideLateRecovery, lastingOutage, type RecoveredRun } from './late-recovery.ts';
 import type { ChangedRun } from './rerun.ts';
 import { hasDefaultRecovery, USES_DEFAULT_CHECKS, type Scenario } from './scenario.ts';
 
@@ -44,7 +46,7 @@ export class RequiredRecovery {
   /** The scenario's checks, plus the default recovery check unless it declares its own. */
   readonly checks: readonly Check[];
   /** The reason why recovery cannot be evaluated. It is undefined if it can, or if recovery is not required. */
-  unjudged: string | undefined;
+  private unjudged: string | undefined;
   /** They are about default deadlines that were missed without failing the run. */
   readonly warnings: Warning[] = [];
   private readonly scenario: Scenario;
@@ -93,5 +95,32 @@ export class RequiredRecovery {
     const decided = decideLateRecovery(missed, view, rerun);
     if (decided.warning !== undefined) this.warnings.push(decided.warning);
     return verdicts.flatMap((verdict) => (verdict === missed ? (decided.verdict ?? []) : verdict));
+  }
+
+  /** Evaluates a stated deadline in a longer run, if this one could not. The default one then says nothing. */
+  heldLater(params: Params, { end, healedAt = end }: RunView, rerun: ChangedRun): readonly Verdict[] {
+    const { recovery: within } = this.scenario;
+    const isDeclared = this.from === undefined && this.checks.some(({ name, id = name }) => namesRecovery(id));
+    if (within === false || isDeclared || !statesDeadline(this.scenario, params)) this.unjudged = undefined;
+    if (this.unjudged === undefined || within === false) return [];
+    const until = Math.max(end, healedAt + within) + Math.max(within, 2 * SHORTEST_AFTERMATH);
+    const later = rerun({ until, withLoad: true, checks: () => [goodputRecovers({ within })] });
+    const verdict = later?.verdicts.find(({ check }) => check === GOODPUT_RECOVERS);
+    if (verdict?.status === 'violated') this.unjudged += `. In a run of ${durationText(until)}, ${verdict.message}`;
+    if (verdict?.status !== 'held') return [];
+    this.unjudged = undefined;
+    return [verdict];
+  }
+
+  /** Under generated faults a late recovery is only advice, because another schedule can decide it. */
+  diagnostics(verdicts: readonly Verdict[], run: RecoveredRun): readonly Diagnostic[] {
+    const { world, isListed } = run;
+    if (!isListed || verdicts.some(({ status }) => status === 'violated')) return this.warnings;
+    const asGap = (one: Warning): Diagnostic =>
+      one.cause === undefined || exceptionFor(world.exceptions, one) ? one : diagnostic('unrecovered', '', one.message);
+    const found = this.warnings.map(asGap);
+    if (this.unjudged !== undefined)
+      found.push(diagnostic('recovery-not-evaluated', '', `recovery was not evaluated: ${this.unjudged}`));
+    return verdicts.length === 0 && this.scenario.recovery !== false ? [...found, ...lastingOutage(run)] : found;
   }
 }

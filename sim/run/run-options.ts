@@ -81,6 +81,8 @@ export interface RunOptions extends Pick<WorldOptions, 'sequences' | 'experiment
    * @defaultValue The time at which the last fault heals.
    */
   readonly owedFrom?: Micros;
+  /** @internal Set if the user has written `faults` by hand, so that each of them must have an effect. */
+  readonly listsFaults?: boolean;
 }
 
 export const RUN_OPTIONS: OptionFields<Partial<RunOptions>> = {
@@ -98,6 +100,7 @@ export const RUN_OPTIONS: OptionFields<Partial<RunOptions>> = {
   director: true,
   redraw: true,
   owedFrom: true,
+  listsFaults: true,
   sequences: true,
   experiment: true,
 };

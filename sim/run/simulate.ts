@@ -24,7 +24,8 @@ import { RequiredRecovery } from './required-recovery.ts';
 import { HistoryReaders } from './history-readers.ts';
 import { readParams } from './params.ts';
 import type { RunResult } from './result.ts';
-import { originOf } from './own-faults.ts';
+import { evidenceGaps } from './evidence-gaps.ts';
+import { hasListedFaults, originOf } from './own-faults.ts';
 import type { Scenario } from './scenario.ts';
 import { Trace } from '../trace/trace.ts';
 import type { World } from '../world/world.ts';
@@ -163,6 +164,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const asserted = assertionsIn(world);
   const finished = { scenario, params: ended.params, checks, faults: planned, end: engine.reached };
   const rerun = rerunOf({ ...finished, healedAt: board.view.healedAt }, options, run);
+  const isListed = hasListedFaults(scenario, options, ended.hasOwnFaults);
   const { verdicts, applicable } = applyVerdictRules(evaluated, {
     world,
     board,
@@ -178,7 +180,8 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     missedSteps: known?.missed,
     assertions: asserted.verdicts,
     withoutFaults,
-    review: (given) => reviewed(given, finished, { world, view: board.view, readers }, rerun),
+    isListed,
+    review: (given) => (isListed ? given : reviewed(given, finished, { world, view: board.view, readers }, rerun)),
     rerun,
     allowsReruns: options.reruns !== false,
   });
@@ -187,7 +190,15 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     throw new ConfigError(`scenario ${scenario.name}: build`, 'a world without nodes', expected);
   }
   const notApplicable = [...skippedChecks(declared, applicable), ...asserted.unmet, ...unobservedIn(world)];
-  const concluded = { ...ended, faults, notApplicable, verdicts };
+  // Only a search has a review. Its own run examines the fields for all its schedules.
+  const examines = options.reruns !== false && (isListed || scenario.review === undefined);
+  const listed = applicableChecks(declared, planned.length > 0);
+  const evidence = { world, view: board.view, declared: listed, planned, faults, isListed };
+  const diagnostics = [
+    ...evidenceGaps({ ...evidence, rerun: examines ? rerun : undefined }, verdicts),
+    ...recovery.diagnostics(verdicts, { ...evidence, readers, rerun }),
+  ];
+  const concluded = { ...ended, faults, notApplicable, verdicts, diagnostics };
   const result = conclude(scenario, world, options, concluded, rerunForAudits(world, options, rerun));
   const warned = withActorWarnings(result, world);
   return world.mask?.(warned) ?? warned;

@@ -1,6 +1,7 @@
 /**
  * The information that the nemesis (the random fault generator) needs about a scenario. The world is built but not run.
  */
+import type { Exceptions } from '../base/diagnostics/exceptions.ts';
 import { guarded } from '../base/guarded.ts';
 import type { Extension } from '../base/run-seed.ts';
 import type { Micros } from '../base/time.ts';
@@ -12,7 +13,7 @@ import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import { REPLICA_GROUP, type NemesisTopology } from '../faults/nemesis/topology.ts';
 import { replicatedOf } from '../faults/core/replicated.ts';
-import type { FaultSchedule } from '../faults/core/schedule.ts';
+import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import { usualQuietTime, type Requirements } from './fault-window.ts';
 import { readParams } from './params.ts';
 import type { Scenario } from './scenario.ts';
@@ -42,6 +43,10 @@ export interface NemesisOf {
   readonly declared: NemesisLimits;
   /** @internal */
   requirements(): Requirements;
+  /** @internal The faults that the scenario lists. */
+  ownFaults(): FaultSchedule;
+  /** @internal */
+  readonly exceptions: Exceptions;
   /** Generates fault schedule number `k` for `seed`. The result is deterministic. */
   draw(profile: NemesisProfile, seed: string, k: number): FaultSchedule;
 }
@@ -111,6 +116,8 @@ function nemesisIn(world: World, scenario: Scenario, params: Readonly<Record<str
     hasAsyncNodes: world.guards.hasAsyncNodes,
     origins: (scope) => scenario.origins?.(context, scope),
     declared: own,
+    ownFaults: () => schedule(guarded('faults', () => scenario.faults(context))),
+    exceptions: world.exceptions,
     requirements: () => ({
       checks: validateChecks(
         guarded('checks', () => scenario.checks(context)),

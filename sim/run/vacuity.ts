@@ -1,6 +1,6 @@
 /** The signs that runs of custom actors have passed vacuously, that is, without testing anything. */
 import { Attachment } from '../base/attachment.ts';
-import type { ConstantCheck, Vacuity } from '../base/vacuity-warnings.ts';
+import type { ConstantCheck, Vacuity } from '../base/diagnostics/vacuity.ts';
 import { constantCheckFinder } from '../check/core/constant-inputs.ts';
 import type { World } from '../world/world.ts';
 import type { Micros } from '../base/time.ts';

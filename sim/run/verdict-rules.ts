@@ -38,6 +38,8 @@ interface RunFacts {
   readonly requests: RequestTotals;
   readonly events: number;
   readonly isBaseline: boolean;
+  /** Whether the user has chosen the faults. */
+  readonly isListed: boolean;
   readonly firstFaultAt: Micros | undefined;
   /** The ids of the faults that would have started after the end. */
   readonly lateFaults: readonly string[];
@@ -114,6 +116,14 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
     may: { remove: ['violated'], withhold: ['violated'], pass: ['violated'] },
     apply: (verdicts, run) =>
       run.recovery.withoutDefaultDeadline(verdicts, run.params, run.board.view, longerRuns(run)),
+  },
+  {
+    name: 'stated recovery',
+    reason: 'A deadline that the scenario states may lie after the end of the run, or of its load.',
+    place: 'After "recovery without load", which finds one of these cases.',
+    may: { add: ['held'] },
+    apply: (verdicts, run) =>
+      run.isListed ? [...verdicts, ...run.recovery.heldLater(run.params, run.board.view, longerRuns(run))] : verdicts,
   },
   {
     name: 'assertions and default checks',

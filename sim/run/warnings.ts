@@ -1,20 +1,14 @@
 /** Lists the caveats about the verdicts of a run. */
-import { durationText, type Micros } from '../base/time.ts';
+import { durationText } from '../base/time.ts';
 import { asWarning, warning, type Warning } from '../base/warning.ts';
-import { applicableChecks, skippedBySeed } from '../check/core/applicability.ts';
-import type { Check } from '../check/core/check.ts';
 import { defaultChecksIn } from '../check/core/default-checks.ts';
 import { setUpWarnings } from '../check/core/set-up-problems.ts';
-import type { Verdict } from '../check/core/verdict.ts';
-import type { FaultSchedule } from '../faults/core/schedule.ts';
 import { MAX_READ_DELAY } from '../world/varied-timing.ts';
 import type { World } from '../world/world.ts';
-import type { RequiredRecovery } from './required-recovery.ts';
 import type { RunResult } from './result.ts';
 import type { Scenario } from './scenario.ts';
 import { mergeActorWarnings } from '../world/guards/actor-warning.ts';
-import { callVacuity, keepVacuity } from './vacuity.ts';
-import { vacuityWarnings } from '../base/vacuity-warnings.ts';
+import { keepVacuity } from './vacuity.ts';
 import { plural } from '../base/text.ts';
 
 const VARIED_TIMING = warning(
@@ -45,14 +39,7 @@ export const scenarioWarnings = (
   params: RunResult['params'],
 ): readonly Warning[] => scenario.warnings?.(params).map(asWarning) ?? [];
 
-interface Evaluated {
-  readonly recovery: RequiredRecovery;
-  readonly declared: readonly Check[];
-  readonly verdicts: readonly Verdict[];
-  readonly planned: FaultSchedule;
-}
-
-export function warningsOf(world: World, { recovery, declared, verdicts, planned }: Evaluated, end: Micros): Warning[] {
+export function warningsOf(world: World): Warning[] {
   const warnings = linkWarnings(world.topology);
   const { count, first } = world.unhandled;
   if (count > 0)
@@ -63,17 +50,7 @@ export function warningsOf(world: World, { recovery, declared, verdicts, planned
         `${plural(count, 'background flow')} ended with an unhandled failure; the first was in ${first}`,
       ),
     );
-  if (verdicts.length === 0) warnings.push(warning('no-checks', '', 'no check was evaluated in this run'));
-  else if (planned.length === 0 && verdicts.every(({ status }) => status === 'held'))
-    warnings.push(...vacuityWarnings(callVacuity(world), [], 'this run'));
-  if (recovery.unjudged !== undefined)
-    warnings.push(warning('recovery-not-evaluated', '', `recovery was not evaluated: ${recovery.unjudged}`));
-  warnings.push(...recovery.warnings);
-  for (const { id, at, after } of planned)
-    if (at >= end && after === undefined)
-      warnings.push(warning('fault-without-effect', id, `${id} begins after the end of the run`));
   if (world.network.variedTiming !== undefined) warnings.push(VARIED_TIMING);
-  warnings.push(...skippedBySeed(applicableChecks(declared, planned.length > 0), verdicts, world.conditions));
   return [...warnings, ...setUpWarnings(world), ...defaultChecksIn(world).flatMap((one) => one.workWarnings ?? [])];
 }
 

@@ -51,7 +51,9 @@ export const trialAt = (
   space: SearchSpace,
   { index, schedule }: Pick<InvestigationRequest, 'index' | 'schedule'>,
   progress?: PilotProgress,
-): Trial => (schedule ? { ...space.inputsAt(index), faults: parseSchedule(schedule) } : space.trial(index, progress));
+): Trial =>
+  space.ownTrialAt(index) ??
+  (schedule ? { ...space.inputsAt(index), faults: parseSchedule(schedule) } : space.trial(index, progress));
 
 /** Repeats a failure, and then shrinks and explains it. */
 export function investigateFailure(

@@ -100,7 +100,8 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     this.stop();
     this.from?.world.traffic?.answered(this.from.index, this.to.index, succeeded, value, this);
     this.to.callObserver?.(succeeded ? 'succeeded' : 'failed', this, this.to.world.now, value);
-    this.noteOutcome(succeeded, value);
+    // A rejection is a response too.
+    this.noteOutcome(succeeded || (value instanceof CallError && value.kind === 'rejected'), value);
     if (succeeded) this.succeed(value);
     else {
       this.from?.world.logs?.failed(this, value);

@@ -4,6 +4,8 @@ import type { Node } from './node.ts';
 
 /** The event loop of one incarnation of an async node. */
 export interface EventLoop {
+  /** Absent until the node calls `node.show`. */
+  readonly shown: unknown;
   readonly process: {
     /** Whether the code that is still running belongs to a process that has exited, so that it must have no effect. */
     readonly hasExited: boolean;
@@ -68,6 +70,8 @@ export const ASYNC_NODE: unique symbol = Symbol.for('orrery.asyncNode');
 export interface AsyncTraits {
   /** False if each boot evaluates the node's own file. */
   readonly isInline: boolean;
+  /** The node's function or file, as the scenario has given it. */
+  readonly main?: unknown;
   readonly isExercise?: true;
   readonly storageErrors: boolean;
   /** Whether `process.exit` ends only the node. */
@@ -79,3 +83,7 @@ export const EXERCISE_FILE_FORM =
 
 export const asyncTraitsOf = ({ actor }: Pick<Node, 'actor'>): AsyncTraits | undefined =>
   (actor.spec as { readonly [ASYNC_NODE]?: AsyncTraits })[ASYNC_NODE];
+
+/** Returns whether a running async node has not called `node.show`. Its state is then an empty object. */
+export const showsNothing = ({ eventLoop }: Pick<Node, 'eventLoop'>): boolean =>
+  eventLoop !== undefined && eventLoop.shown === undefined;

@@ -495,12 +495,14 @@ export class Network {
     return true;
   }
 
-  /** Returns whether a partition or a clog stops the messages from one node to another. */
+  /** Returns whether a partition or a clog stops the messages from one node to another. That counts as its effect. */
   isBlocked(from: Node, to: Node): boolean {
     if (!this.mayIntercept || from === to) return false;
     const link = this.link(from, to);
     this.refresh(link);
-    return link.drops.length > 0 || link.holds.length > 0;
+    const effects = [...link.drops, ...link.holds];
+    credit(effects);
+    return effects.length > 0;
   }
 
   get mayIntercept(): boolean {

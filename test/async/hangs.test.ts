@@ -3,7 +3,6 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { assertHolds } from '../../entries/assert-holds.ts';
 import { asyncNodes, ConfigError, crash, defineScenario, inOwnTurn, ms, partition } from '../../sim/index.ts';
 import { pause, run, s, violates } from '../../sim/index.ts';
-import { warnOnPass } from '../../testing/pass-warnings.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { now, play, scenarioOf, sleep } from './play.ts';
 
@@ -311,11 +310,5 @@ describe('a reply that only some schedules lose', () => {
   test('fails a search that opts in, unless the request has a timeout @slow', async () => {
     await expect(inOwnTurn(search(asking(undefined, { defaultChecks: true })))).rejects.toThrow(CHECK);
     expect(await warningsDuring(search(asking(300, { defaultChecks: true })))).toEqual([]);
-  });
-
-  test('is a warning of a matcher', async () => {
-    const faults = [partition({ groups: [['a'], ['b']], at: s(1), for: s(1) })];
-    expect(await warningsDuring(() => warnOnPass(run(asking(), { faults: [] })))).toEqual([]);
-    expect(await warningsDuring(() => warnOnPass(run(asking(), { faults })))).toHaveLength(1);
   });
 });

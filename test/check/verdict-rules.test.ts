@@ -13,7 +13,7 @@ import { scenarioOf } from '../run/ticking.ts';
 
 const END = s(30);
 const CONDITIONS =
-  'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped cut default recovers degraded web probing'.split(
+  'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped cut default recovers degraded web probing listed'.split(
     ' ',
   );
 
@@ -65,6 +65,7 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
     events: 1,
     allowsReruns: true,
     isBaseline: conditions.includes('baseline'),
+    isListed: conditions.includes('listed'),
     firstFaultAt: view.firstFaultAt,
     lateFaults: when('late', ['f1']) ?? [],
     missedSteps: when('missed', [verdictOf({ name: 'fault f2 starts' }, 'undecided')]),

@@ -175,7 +175,7 @@ describe('an SLO violation', () => {
 
   test('reports a queue that exceeds its earlier maximum and does not drain', () => {
     expect(told([1, 2, 3, 40, 200, 900, 2_000, 3_000, 4_000, 5_000])).toContain(
-      "4000 n1's CPU queue exceeds 10, peaks at 5,000 and does not drain",
+      "4000 n1's CPU queue exceeds 10, peaks at 5,000 and has not drained when the run ends",
     );
   });
 

@@ -20,8 +20,8 @@ test.each([
   ['a second to measure', 'held', {}],
   ['requests that fail after the crash', 'violated', { isOk: beforeCrash }],
   ['requests that also fail without the fault', 'undecided', { isOk: ({ now }) => now <= s(3) }],
-  ['less than a second to measure', 'a warning', { duration: s(10) - 1 }],
-  ['load that ends too early', 'a warning', { loadUntil: s(9) - 1 }],
+  ['less than a second to measure', 'absent', { duration: s(10) - 1 }],
+  ['load that ends too early', 'absent', { loadUntil: s(9) - 1 }],
   ['no load', 'absent', { loadUntil: 0, duration: s(5) }],
   ['`recovery: false`', 'absent', { isOk: beforeCrash, recovery: false }],
   ['no checks', 'held', { checks: undefined }],
@@ -39,8 +39,7 @@ test.each([
   const faults = [crash({ node: 'a', at: s(3), for: s(1) })];
   const { verdicts, diagnostics } = run(scenarioOf({ a }, { duration: s(10), prepare, ...more }), { faults });
   const status = verdicts.find(({ check }) => check === GOODPUT_RECOVERS)?.status ?? 'absent';
-  const isWarned = diagnostics.some(({ code }) => code === 'recovery-not-evaluated');
-  expect([status, isWarned]).toEqual(expected === 'a warning' ? ['absent', true] : [expected, false]);
+  expect([status, diagnostics]).toEqual([expected, []]);
 });
 
 const INVARIANT = { kind: 'always', isInvariant: true };

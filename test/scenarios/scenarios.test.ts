@@ -13,7 +13,7 @@ import { vacuityOf } from '../../sim/run/vacuity.ts';
 import { violationName } from '../../sim/search/known/known-finding.ts';
 import { violationKind } from '../../sim/search/trials/violation-kind.ts';
 import { scenarioGroups, bundledScenarios } from '../../scenarios/index.ts';
-import { vacuityWarnings } from '../../sim/base/vacuity-warnings.ts';
+import { vacuityGaps } from '../../sim/base/diagnostics/vacuity.ts';
 import { checkNames, fieldPaths, metricNames, missing, released, RELEASES } from '../released/surface.ts';
 
 const FILE = new URL('golden-digests.json', import.meta.url);
@@ -51,7 +51,7 @@ describe.each(table)('$name', ({ name, scenario }) => {
   test('evaluates everything that it claims', () => {
     expect(atItsSeed(scenario).diagnostics).toEqual([]);
     expect(atItsSeed(scenario).actorWarnings).toBeUndefined();
-    expect(vacuityWarnings(vacuityOf(atItsSeed(scenario)), [], 'this run')).toEqual([]);
+    expect(vacuityGaps(vacuityOf(atItsSeed(scenario)), [], 'this run')).toEqual([]);
   });
 
   test('has the golden digest', () => {

@@ -91,10 +91,10 @@ function triage(scenario: Scenario, faults: object[], known: KnownFinding[], min
   const space = new SearchSpace(scenario, { seed: 'a', profile: profileNamed('crashes') });
   const trial = { seed: 'a/0', params: {}, faults: parseSchedule(faults) };
   const runs = new TrialRuns(scenario);
-  const drawn = outcomeFrom(0, trial, runs.of(trial), false);
+  const drawn = outcomeFrom(1, trial, runs.of(trial), false);
   const outcome = triaged(drawn, space, runs, known);
   const [property] = outcome.violated;
-  const request = { index: 0, property, schedule: drawn.schedule, minimiseRuns, futures: 0 };
+  const request = { index: 1, property, schedule: drawn.schedule, minimiseRuns, futures: 0 };
   const { finding } = property ? investigateFailure(space, request, { known }) : {};
   return { known: outcome.known, property, finding, needs: finding?.identities?.[0]?.faults, runs: runs.count };
 }

@@ -1,5 +1,6 @@
 /** The schedules around a repro. */
 import { describe, expect, test } from '@jest/globals';
+import { acceptingKeys } from '../../harness/load/accepting.ts';
 import { tornTail } from '../../bench/deep-bugs/torn-tail.ts';
 import { targetsOf } from '../../sim/faults/core/schedule.ts';
 import { resolveLimits } from '../../sim/faults/nemesis/limits.ts';
@@ -73,11 +74,12 @@ test.each(Object.values(PROFILES).filter(({ unrestricted }) => !unrestricted))(
 );
 
 describe('the check of the repro', () => {
-  const outcome = (results) => around(ring(results), reproOf(run(ring({ first: false, second: true })))).outcome(1);
+  const repro = reproOf(run(ring({ first: false, second: true })));
+  const outcome = (results, accepted = []) => around(acceptingKeys(ring(results), accepted), repro).outcome(1);
 
-  test('decides, and another violation is a warning', () => {
-    expect(outcome({ first: false, second: false }).violated).toEqual(['first']);
-    expect(outcome({ first: true, second: false })).toMatchObject({
+  test('does not hide another violation, unless the project accepts that', () => {
+    expect(outcome({ first: true, second: false }).violated).toEqual(['second']);
+    expect(outcome({ first: true, second: false }, ['other-violation second'])).toMatchObject({
       status: 'held',
       coverage: { workWarnings: [{ code: 'other-violation', subject: 'second' }] },
     });

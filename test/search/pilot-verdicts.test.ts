@@ -132,10 +132,11 @@ describe('a reactive search', () => {
     }).toThrow(/the check “x”, at .* while a was down, threw TypeError/);
   });
 
-  // Three more runs before the first schedule show that no node reads its wall clock.
+  // Three more runs before the first schedule show that no node reads its wall clock. The scenario's own run comes first,
+  // and replaces that schedule if it fails.
   test.each([
-    [true, [5, 1, 1, 1]],
-    [false, [5, 1, 1, 1]],
+    [true, [6, 1, 1, 1]],
+    [false, [1, 1, 4, 1]],
   ])('reruns only its sample: the check returns %s', (answer, expected) => {
     let runs = 0;
     const scenario = tickers(

@@ -1,7 +1,6 @@
 /** The loops around the shrinker's passes, against a failure whose condition is a plain function of the trial. */
 import { describe, expect, test } from '@jest/globals';
 import { extendedBy } from '../../sim/base/run-seed.ts';
-import { SKIPPED_CHECK } from '../../sim/check/core/applicability.ts';
 import { resolveLimits } from '../../sim/faults/nemesis/limits.ts';
 import { ConfigError, correlated, defineActor, loss, minimise, ms, necessity, nemesisOf, s } from '../../sim/index.ts';
 import { shrink } from '../../sim/search/shrinking/minimise.ts';
@@ -430,9 +429,15 @@ describe('a regression test', () => {
 
   test.each([
     ['the search has stopped', { stop: always }, /search ended/],
-    ['its seed switches off a check', { confirm: { diagnostics: [{ code: SKIPPED_CHECK }] } }, /switch off/],
     ['it leaves a check undecided', { confirm: { verdicts } }, /undecided/],
   ])('is missing if %s', (_, setting, reason) => {
     expect(find(always, {}, setting)).toMatch(reason);
+  });
+
+  test('is missing if it needs the seed of a storm, which switches off an SLO', () => {
+    const scenario = { ...pair, checks: () => [{ name: 'latency', kind: 'slo', promise: '', begin() {} }] };
+    const runs = runsWhere(({ seed }) => seed === 'seed/storm1', 'always', { scenario });
+    const failure = { drawn: five, shrunk: { ...shrunk, seed: 'seed/storm1' }, isQuick: false, budget: 90 };
+    expect(new RegressionTests(runs, { property }).find(failure, never)).toMatch(/switch off/);
   });
 });

@@ -1,4 +1,4 @@
-/** A pass that has tested nothing has a warning, and a meaningful one has none. */
+/** A run or a search that has tested nothing is undecided, and a meaningful one passes. */
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { parseSearchFile } from '../../harness/search/search-file.ts';
 import { searchText } from '../../reports/index.ts';
@@ -68,7 +68,7 @@ function entryOf(options) {
   while (!step.done) step = search.next();
   return { summary: step.value, findings: [] };
 }
-const codesOf = (entry) => searchOutline(entry).warnings.map(({ code }) => code);
+const codesOf = (entry) => (searchOutline(entry).gaps ?? []).map(({ code }) => code);
 const never = sometimes('s', () => false);
 
 class Counter {
@@ -90,13 +90,15 @@ describe('a check', () => {
   const agree = (view) => view.state('a').n === view.state('b').n;
 
   test.each([
-    ['a misspelt field', true, {}, atMostOne('hass')],
+    ['a field that is never set', true, { free: false }, atMostOne('free')],
+    ['a value that is kept', false, { n: 1 }, each(({ n }) => n !== 0)],
+    ['a limit on errors', false, { errors: 0 }, (view) => view.state('b').errors < 3],
     ['replicas that never change', true, { n: 0 }, agree],
     ['a log that stays empty', true, { log: [] }, each(({ log }) => new Set(log).size === log.length)],
     ['a field that changes back', false, { has: false }, atMostOne('has')],
     ['a field that is added', false, {}, atMostOne('has')],
     ['an error flag', false, { corrupt: false }, each((state) => !state.corrupt)],
-    ['an optional error', false, {}, (view) => view.state('b').error ?? true],
+    ['an optional error', false, { error: undefined }, (view) => view.state('b').error ?? true],
     ['a nested error count', false, { stats: { lost: 0 } }, each(({ stats }) => stats.lost === 0)],
     ['a set of errors', false, { errors: new Set() }, each(({ errors }) => errors.size === 0)],
     ['an error status', false, { mode: 'ok' }, (view) => view.state('b').mode !== 'broken'],
@@ -130,11 +132,10 @@ describe('a check', () => {
     expect(isConstant({ init, update: ({ counter }) => counter.add(), checks })).toBe(false);
   });
 
-  test('gets no extra call in a run, and keeps the real values afterwards', () => {
+  test('keeps the real values after the run', () => {
     const seen = [];
     const keep = (view) => seen.push([view.state('a'), view.state('a').has]) > 0;
     const result = run(scenarioOf({ update: idle, checks: [finalState('c', keep)] }));
-    expect(seen).toHaveLength(1);
     vacuityOf(result);
     expect(seen.at(-1)).toEqual([{ has: false }, false]);
   });
@@ -142,28 +143,30 @@ describe('a check', () => {
 
 describe('a search', () => {
   const clientCrash = sometimes('s', (view) => view.node('a').status === 'crashed');
+  const lateCrash = () => [crash({ node: 'a', at: '500ms', for: '10ms' })];
   test.each([
     ['a working system', {}, []],
     ['an update without effect', { update: idle }, ['constant-check']],
     ['a duration in microseconds', { duration: 3000 }, ['constant-check']],
-    ['a timeout in microseconds', { timeout: 100 }, ['no-successful-call', 'constant-check']],
+    [
+      'calls that time out before its own fault',
+      { timeout: 100, faults: lateCrash },
+      ['no-successful-call', 'constant-check'],
+    ],
     ['no check', { checks: [] }, ['no-checks']],
     ['an unreachable situation', { checks: [clientCrash] }, ['never-reached']],
-    [
-      'a situation that its own faults reach',
-      { checks: [clientCrash], faults: () => [crash({ node: 'a', at: '500ms', for: '10ms' })] },
-      [],
-    ],
+    ['a situation that its own faults reach', { checks: [clientCrash], faults: lateCrash }, []],
   ])('of a scenario with %s', (_, options, codes) => {
     const file = JSON.stringify({ ...entryOf(options).summary, parts: [{ number: 1, of: 1 }], unexamined: 0 });
     const entry = { summary: parseSearchFile(JSON.parse(file), 'file'), findings: [] };
-    const { warnings, status } = searchOutline(entry);
-    expect([status, codesOf(entry)]).toEqual(['passed', codes]);
-    const strict = (accepted) => searchOutline({ ...entry, policy: { strict: true, accepted } }).status;
-    expect([strict([]), strict(warnings)]).toEqual([codes.length > 0 ? 'failed' : 'passed', 'passed']);
+    const { gaps = [], status } = searchOutline(entry);
+    expect([status, codesOf(entry)]).toEqual([codes.length > 0 ? 'undecided' : 'passed', codes]);
+    expect(searchOutline({ ...entry, policy: { strict: true, accepted: gaps } }).status).toBe('passed');
+    const intended = Object.fromEntries(codes.map((code) => [code, 'a reason']));
+    expect(searchOutline(entryOf({ ...options, intended }))).toMatchObject({ status: 'passed', warnings: [] });
   });
 
-  test('warns only about what all schedules and all shards have in common', () => {
+  test('reports only what all schedules and all shards have in common', () => {
     const [empty, full] = [100, '100ms'].map(
       (timeout) => searchSchedules(scenarioOf({ timeout }), SEARCH).next().value.coverage,
     );
@@ -179,10 +182,13 @@ describe('a search', () => {
   });
 });
 
-test('a run warns about failed calls unless a fault explains them', () => {
-  expect(run(scenarioOf({ timeout: 100 })).diagnostics).toMatchObject([{ code: 'no-successful-call' }]);
+test('a run whose calls all time out is undecided, unless a fault explains that', () => {
+  expect(run(scenarioOf({ timeout: 100 })).verdicts).toMatchObject([
+    { status: 'held' },
+    { reason: 'no-successful-call' },
+  ]);
   const result = run(scenarioOf(), { faults: [crash({ node: 'server', at: '1ms', for: '500ms' })] });
-  expect([result.diagnostics, vacuityOf(result).callError]).toEqual([[], undefined]);
+  expect([result.status, vacuityOf(result).callError]).toEqual(['held', undefined]);
 });
 
 describe('a matcher that passes', () => {
@@ -197,15 +203,13 @@ describe('a matcher that passes', () => {
 
   test.each([
     ['constant-check', { update: idle }],
-    ['no-checks', { checks: [] }],
     ['never-reached', { checks: [never] }],
-    ['missing-yield', { update: (state, ctx) => void [toggle(state), ctx.sleep(1)] }],
   ])('prints %s once', (name, options) => {
-    expect(printed(run(scenarioOf({ ...options, name })), 3)).toEqual([name]);
+    expect(printed(run(scenarioOf({ ...options, name })), 3)).toEqual(['untested-so-far']);
   });
 
   test.each([
-    ['empty', idle, ['constant-check']],
+    ['empty', idle, ['untested-so-far']],
     ['mixed', toggle, []],
   ])('considers all runs of a property that is %s', (name, update, codes) => {
     const scenario = scenarioOf({ name, update: idle });

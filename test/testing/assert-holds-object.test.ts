@@ -45,7 +45,9 @@ afterEach(() => void jest.useRealTimers().restoreAllMocks());
 
 test('passes a correct scenario, and prints its warnings', () => {
   assertHolds(keeping(1), quick);
-  expect(console.warn).toHaveBeenCalledWith(expect.stringContaining('n1.value = 1'));
+  expect(console.warn).not.toHaveBeenCalled();
+  assertHolds({ ...keeping(1), warnings: () => ['a caveat'] }, quick);
+  expect(console.warn).toHaveBeenCalledWith(expect.stringContaining('a caveat'));
 });
 
 test('fails with steps, a report, and a call that replays the failure until it is fixed', () => {

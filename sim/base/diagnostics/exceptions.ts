@@ -3,9 +3,9 @@ import { ConfigError } from '../errors.ts';
 import { hint } from '../nearest.ts';
 import { isRecord } from '../objects.ts';
 import { warningKey, type Warning } from '../warning.ts';
-import { DIAGNOSTIC_RULES } from './diagnostic.ts';
+import { DIAGNOSTIC_RULES, ruleOf } from './diagnostic.ts';
 
-type Identity = Pick<Warning, 'code' | 'subject' | 'cause'>;
+type Identity = Parameters<typeof warningKey>[0];
 
 /** An `intended` diagnostic is dropped. An `accepted` one stays in the result, for the report on the file that lists it. */
 export type Exception = 'intended' | 'accepted';
@@ -22,6 +22,19 @@ const quoted = (text: string): string => (/['\\\p{C}]/u.test(text) ? JSON.string
 export function intendedLine(all: readonly Identity[]): string {
   const entries = [...new Set(all.map(warningKey))].map((key) => `${quoted(key)}: 'your reason'`);
   return `intended: { ${entries.join(', ')} }`;
+}
+
+export const withIntendedLine = (message: string, all: readonly Identity[]): string =>
+  `${message}. If that is intended, add ${intendedLine(all)}`;
+
+/** Separates the violations and gaps that decide a verdict from the advice and the accepted diagnostics. */
+export function sift<D extends Warning>(
+  all: readonly D[],
+  exceptions: Exceptions,
+): Record<'deciding' | 'warnings', D[]> {
+  const unintended = all.filter((one) => exceptionFor(exceptions, one) !== 'intended');
+  const decides = (one: D): boolean => ruleOf(one.code).severity !== 'advice' && !exceptionFor(exceptions, one);
+  return { deciding: unintended.filter(decides), warnings: unintended.filter((one) => !decides(one)) };
 }
 
 /** Returns the problem with a key of `intended`, as what was expected. */

@@ -11,7 +11,8 @@ interface ViolationRule {
 /** It leaves the run undecided, as a check with this title. */
 interface GapRule {
   readonly severity: 'gap';
-  readonly check: string;
+  /** If absent, the subject is the title of a check, which becomes undecided itself. */
+  readonly check?: string;
   /** Set if another schedule can supply the evidence. A search is then undecided only if all its runs are. */
   readonly dependsOnSchedule?: true;
 }

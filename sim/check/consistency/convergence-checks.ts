@@ -13,6 +13,9 @@ import { namesOf, noneNamed } from '../core/operation-names.ts';
 import type { Verdict } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { checkConvergence, StrongConvergence, type Elements, type ReplicaState } from './convergence.ts';
+import { showsNothing } from '../../world/event-loop.ts';
+import type { Node } from '../../world/node.ts';
+import { watchInputs } from '../core/constant-inputs.ts';
 import {
   Contacts,
   excusedPermanently,
@@ -65,7 +68,10 @@ export function converges(options: ConvergesOptions): Check {
     ...(options.within === undefined && { hasDefaultDeadline: true }),
     comparesNodes: true,
     promise: `all replicas are in the same state ${durationText(rest)} after the last fault and the last operation`,
-    begin: (view) => ({ finish: () => ({ check: name, kind: 'eventually', ...finalOutcome(options, rest, view) }) }),
+    begin(view) {
+      watchInputs(view, name, (spied) => [...options.states(spied)]);
+      return { finish: () => ({ check: name, kind: 'eventually', ...finalOutcome(options, rest, view) }) };
+    },
   };
 }
 
@@ -95,6 +101,9 @@ function finalOutcome({ states, elements }: ConvergesOptions, within: Micros, vi
     if (view.healedAt !== undefined || down.size === 0) throw error;
     return undecided('fault-never-heals', `the states cannot be read while ${[...down].join(', ')} is down`);
   }
+  const unshown = (view.nodes as readonly Node[]).filter(showsNothing).map(({ state }) => state);
+  if (given.length > 0 && given.every((one) => unshown.includes(one?.state)))
+    return undecided('nothing-to-evaluate', 'the replicas never call node.show, so there is no state to compare');
   const running = given.filter((one) => !down.has(one?.replica) || view.faults.length === 0);
   const result = checkConvergence(running, view.operations, view.end, elements);
   const contacts = new Contacts(view);

@@ -1,8 +1,8 @@
 /** Decides which checks apply to a run, and keeps checks from passing in a run in which the system did nothing. */
+import { diagnostic, type Diagnostic } from '../../base/diagnostics/diagnostic.ts';
 import type { RunConditions } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
 import { NOT_EVALUATED } from '../../base/undecided.ts';
-import { warning, type Warning } from '../../base/warning.ts';
 import { usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { World } from '../../world/world.ts';
 import type { Check, RunView } from './check.ts';
@@ -49,21 +49,19 @@ export function withoutUnmeasurableRecovery(
   });
 }
 
-export const SKIPPED_CHECK = 'skipped-check';
-
-/** Warns about each of the scenario's checks that has no verdict because of the run's seed. */
+/** Returns a gap for each of the scenario's checks that has no verdict because of the run's seed. */
 export function skippedBySeed(
   declared: readonly Check[],
   verdicts: readonly Verdict[],
   { isStorm, extension }: RunConditions,
-): readonly Warning[] {
+): readonly Diagnostic[] {
   return declared.flatMap((check) => {
     const { name, kind } = check;
     if (kind !== 'slo' || verdicts.some((one) => one.check === name)) return [];
     if (isObjective(check) ? !isStorm : extension === undefined) return [];
     const reason = isObjective(check) ? 'is that of a storm' : 'lets faults cover the time in which it is measured';
     const advice = 'if the scenario has this seed, remove it, and keep the repro as a regression test';
-    return warning(SKIPPED_CHECK, name, `“${name}” was not evaluated, because the seed ${reason}; ${advice}`);
+    return diagnostic('skipped-check', name, `“${name}” was not evaluated, because the seed ${reason}; ${advice}`);
   });
 }
 

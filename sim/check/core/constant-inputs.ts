@@ -6,7 +6,7 @@
  */
 import { isObject } from '../../base/objects.ts';
 import { truncate } from '../../base/text.ts';
-import type { ConstantCheck } from '../../base/vacuity-warnings.ts';
+import type { ConstantCheck } from '../../base/diagnostics/vacuity.ts';
 import type { NodeRef } from '../../world/actor.ts';
 import type { Node } from '../../world/node.ts';
 import type { Observer } from '../../world/observer.ts';
@@ -54,9 +54,8 @@ function constantReads(nodes: readonly EndedNode[], predicate: Predicate): reado
   };
   if (!holds(nodes, predicate, note)) return [];
   const reads = [...byName.values()];
-  // A working node's constant may be a setting, which the predicate compares with a variable of its closure.
-  if (reads.length === 0 || reads.some(({ node, value }) => !isEmpty(value) && node.fields?.changed.size !== 0))
-    return [];
+  // A constant may be a setting, or a value that the system rightly keeps through every fault.
+  if (reads.length === 0 || reads.some(({ value }) => !isEmpty(value))) return [];
   // A correct system never sets an error flag, as in `!state.corrupt`. Setting it fails the check, on one node and on all.
   const hasErrorFlag = reads.some(({ node, field, value }) =>
     alternatives(value, predicate).some(
@@ -106,10 +105,11 @@ function holds(ended: readonly EndedNode[], predicate: Predicate, valueOf: (read
 
 const isEmpty = (value: unknown): boolean => (isObject(value) ? Object.values(value).every(isEmpty) : !value);
 
-/** Returns the values that one small change could give a field. Strings come from the predicate, as in `mode !== 'broken'`. */
+/** Returns the values that one small change could give a field. Some come from the predicate, as in `mode !== 'broken'` or `errors < 3`. */
 function alternatives(value: unknown, predicate: Predicate): readonly unknown[] {
   if (typeof value === 'boolean') return [!value];
-  if (typeof value === 'number') return [value + 1];
+  if (typeof value === 'number')
+    return [value + 1, ...(String(predicate).match(/\b\d+\b/g) ?? []).map((limit) => Number(limit) + 1)];
   if (!isObject(value)) return [true, 1, '?', ...(String(predicate).match(/(?<=['"])[\w -]+(?=['"])/g) ?? [])];
   if (value instanceof Map) return [new Map([['?', 1]])];
   if (value instanceof Set) return [new Set([1])];
@@ -121,6 +121,10 @@ function alternatives(value: unknown, predicate: Predicate): readonly unknown[] 
 
 const watcherOf = ({ observers }: World): InputWatcher | undefined =>
   observers.find((one) => one instanceof InputWatcher);
+
+/** Returns the predicates that `watchInputs` has received, by the titles of their checks. */
+export const watchedPredicates = (world: World): ReadonlyMap<string, Predicate> =>
+  watcherOf(world)?.predicates ?? new Map();
 
 /** Call it when a check begins. Worlds with programs are left out, because their checks also read services through handles. */
 export function watchInputs(view: RunView, check: string, predicate: Predicate): void {

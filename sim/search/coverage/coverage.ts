@@ -19,7 +19,7 @@ import { mergeReasons, type UndecidedReason } from './undecided-reasons.ts';
 import { mergeRouteWarnings, type SearchedWarning } from './route-warnings.ts';
 import { mergeActorWarnings, type ActorWarning } from '../../world/guards/actor-warning.ts';
 import { mergeVacuity, vacuityOf } from '../../run/vacuity.ts';
-import type { Vacuity } from '../../base/vacuity-warnings.ts';
+import type { Vacuity } from '../../base/diagnostics/vacuity.ts';
 import { mergeWorkWarnings, type WorkWarning } from './work-warnings.ts';
 
 /** The number of faults planned for a role in a phase, and the number of those that had an effect. */
@@ -68,6 +68,8 @@ export interface Coverage {
   readonly vacuity?: Vacuity;
   /** @internal Like `sometimes`, for the run with the scenario's own seed and faults. Absent if it was not made. */
   readonly ownSometimes?: Coverage['sometimes'];
+  /** @internal The keys of the scenario's `intended`. */
+  readonly intended?: Readonly<Record<string, number>>;
   /** The number of schedules that gave different results in two identical runs. Absent if none did. */
   readonly unrepeatable?: number;
   /** For each fault kind, the number of faults planned and the number that had no effect. */

@@ -20,6 +20,8 @@ import { directedDraws } from '../../world/directed-draws.ts';
 import { orderRules, type ChosenOrder, type OrderOptions, type OrderRules } from '../../world/director.ts';
 import { nemesisOf } from '../../run/topology-of.ts';
 import { withIdleWorld } from '../../run/world-of.ts';
+import { exceptionFor } from '../../base/diagnostics/exceptions.ts';
+import { NO_CHECKS } from '../../base/diagnostics/vacuity.ts';
 import { mergeCoverage, neverFired, NO_COVERAGE, type Coverage } from '../coverage/coverage.ts';
 import { outcomeFrom, type SearchOutcome } from '../coverage/outcome.ts';
 import { attempt, checkLastingState, isProgress, type ErrorText, type Trial } from '../trials/trial.ts';
@@ -103,6 +105,8 @@ export interface OrderSummary {
   /** The number of orders in which a check had nothing to evaluate. */
   readonly unjudged: number;
   readonly broke: number;
+  /** Set if no run had a check, and the scenario does not declare that intended. */
+  readonly lacksChecks?: true;
   /** The reasons why orders were undecided or not evaluated. Absent if there are none. */
   readonly reasons?: Coverage['reasons'];
   /** The mistakes in the code of actors. Absent if there are none. */
@@ -242,6 +246,11 @@ class Exploration {
     this.findings.set(property, repeated ?? describeOrder(this.scenario, this.trial, order, index, evaluation));
   }
 
+  private lacksChecks(): boolean {
+    if (this.counts.held === 0 || Object.keys(this.coverage.checks ?? {}).length > 0) return false;
+    return exceptionFor(nemesisOf(this.scenario, this.trial.params).exceptions, NO_CHECKS) !== 'intended';
+  }
+
   summary(ended: OrderSummary['ended']): OrderSummary {
     const { states } = this.course;
     return {
@@ -254,6 +263,7 @@ class Exploration {
       rules: this.rules,
       runs: this.runs,
       ...this.counts,
+      ...(this.lacksChecks() && { lacksChecks: true }),
       ...(this.coverage.actorWarnings && { actorWarnings: this.coverage.actorWarnings }),
       ...(this.coverage.reasons && { reasons: this.coverage.reasons }),
       complete: this.course.complete && this.fixed.size === 0,

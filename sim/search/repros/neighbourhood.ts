@@ -5,8 +5,9 @@
  *
  * Neighbours have the scenario's full load, and stay within its limits as far as the repro does.
  */
+import { diagnostic, ruleOf } from '../../base/diagnostics/diagnostic.ts';
+import { exceptionFor, type Exception } from '../../base/diagnostics/exceptions.ts';
 import { conditionsOf, siblingSeed } from '../../base/run-seed.ts';
-import { warning } from '../../base/warning.ts';
 import { isObjective } from '../../check/core/applicability.ts';
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import type { Verdict } from '../../check/core/verdict.ts';
@@ -109,15 +110,24 @@ export class Neighbourhood extends SearchSpace {
     return { pilot, complete: (chosen) => chosen };
   }
 
-  /** Only the repro's check decides, and other violations are warnings. If that check is gone, all of them decide. */
+  /** The repros take the place of the scenario's own run. */
+  protected override ownRunAt(): undefined {
+    return undefined;
+  }
+
+  /** Any violation and any gap counts, but only the repro's check needs a verdict. If that check is gone, all of them do. */
   protected override outcomeOf(index: number, trial: Trial, ended: Attempt): SearchOutcome {
     const { result } = ended;
     if (result === undefined) return super.outcomeOf(index, trial, ended);
     const isFocused =
       this.hasCheck(result) || (this.isCheckKnown ??= this.hasCheck(attempt(this.scenario, this.trial(0)).result));
     // A system that did no work has not shown that an exception is gone either.
+    const isGap = ({ reason = 'inconclusive', gap }: Verdict): boolean =>
+      reason === 'no-progress' || gap !== undefined || ruleOf(reason).severity === 'gap';
+    const exceptionOf = (subject: string): Exception | undefined =>
+      exceptionFor(this.nemesis.exceptions, { code: 'other-violation', subject });
     const counts = (one: Verdict): boolean =>
-      !isFocused || one.status === 'held' || one.reason === 'no-progress' || this.isSought(one);
+      !isFocused || this.isSought(one) || (one.status === 'undecided' ? isGap(one) : !exceptionOf(one.check));
     // The signs of an empty pass are looked up by the original list.
     const verdicts = result.verdicts.every(counts) ? result.verdicts : result.verdicts.filter(counts);
     const hasHeld = verdicts.every(({ status }) => status === 'held');
@@ -126,11 +136,11 @@ export class Neighbourhood extends SearchSpace {
     const counted = super.outcomeOf(index, trial, { result: reviewed ?? own });
     const isSkipped = isFocused && counted.status === 'held' && !this.hasCheck({ verdicts });
     const outcome: SearchOutcome = isSkipped ? { ...counted, status: 'unjudged' } : counted;
-    const others = failuresOf(ended, false).filter((check) => !outcome.violated.includes(check));
+    const others = failuresOf(ended, false).filter((check) => exceptionOf(check) === 'accepted');
     if (others.length === 0 || outcome.violated.length > 0) return outcome;
     const example = { count: 1, index, seed: trial.seed, schedule: scheduleJson(trial.faults) };
     const warnings = others.map((check) => ({
-      ...warning('other-violation', check, `“${check}” is violated, which is not the failure of the repro`),
+      ...diagnostic('other-violation', check, `“${check}” is violated, which is not the failure of the repro`),
       ...example,
     }));
     const workWarnings = [...(outcome.coverage.workWarnings ?? []), ...warnings];

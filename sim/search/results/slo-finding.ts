@@ -4,7 +4,13 @@ import type { Verdict } from '../../check/core/verdict.ts';
 import { isInstantaneous } from '../../base/instantaneous-faults.ts';
 import { faultText, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
-import { aftermathOf, finalSuccessRate, isOverloaded, type Aftermath } from '../../run/aftermath.ts';
+import {
+  aftermathOf,
+  confirmedAftermath,
+  finalSuccessRate,
+  isOverloaded,
+  type Aftermath,
+} from '../../run/aftermath.ts';
 import type { RunResult } from '../../run/result.ts';
 import { placesOf } from '../known/fault-pattern.ts';
 import { groupOf } from '../trials/fault-places.ts';
@@ -42,9 +48,10 @@ export function withoutBystanders(trial: Trial, property: string, runs: TrialRun
 /** Returns whether and when the system recovered from the faults of a trial. `result` is its run at full load. */
 export function recoveryOf(trial: Trial, result: RunResult, runs: TrialRuns): Aftermath {
   const aftermath = aftermathOf(result);
-  return aftermath.status === 'not recovered' && collapsesAnyway(trial, result, runs)
-    ? { status: 'undecided', reason: 'goodput falls without the faults too' }
-    : aftermath;
+  if (aftermath.status !== 'not recovered') return aftermath;
+  if (collapsesAnyway(trial, result, runs))
+    return { status: 'undecided', reason: 'goodput falls without the faults too' };
+  return confirmedAftermath(result, (seed) => atFullLoad(runs, { ...trial, seed }, trial.faults).result);
 }
 
 export interface SloFailure {

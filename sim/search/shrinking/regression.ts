@@ -1,10 +1,12 @@
 /** Chooses the faults that a finding offers as a regression test, and verifies them by a run. */
 import { canonicalJson } from '../../base/json.ts';
 import { conditionsOf, withExtension } from '../../base/run-seed.ts';
-import { SKIPPED_CHECK } from '../../check/core/applicability.ts';
+import { applicableChecks, skippedBySeed } from '../../check/core/applicability.ts';
+import type { Verdict } from '../../check/core/verdict.ts';
 import { scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { isStatedByStep } from '../../run/resolve-steps.ts';
 import type { Scenario } from '../../run/scenario.ts';
+import { nemesisOf } from '../../run/topology-of.ts';
 import type { Form } from './anchors.ts';
 import { FaultBounds } from './fault-bounds.ts';
 import { shrink } from './minimise.ts';
@@ -156,8 +158,15 @@ export class RegressionTests {
 
   private flawOf(trial: Trial): string | undefined {
     const attempt = this.runs.confirmed(trial);
-    if (attempt.result?.diagnostics.some(({ code }) => code === SKIPPED_CHECK)) return SKIPS_CHECK;
+    if (attempt.result !== undefined && this.skipsCheck(trial, attempt.result.verdicts)) return SKIPS_CHECK;
     return undecidedIn(attempt, this.evaluation.safetyOnly ?? false).length > 0 ? UNDECIDED : undefined;
+  }
+
+  private skipsCheck({ seed, params, faults }: Trial, verdicts: readonly Verdict[]): boolean {
+    const conditions = conditionsOf(seed);
+    if (!conditions.isStorm && conditions.extension === undefined) return false;
+    const { checks } = nemesisOf(this.scenario, params).requirements();
+    return skippedBySeed(applicableChecks(checks, faults.length > 0), verdicts, conditions).length > 0;
   }
 
   private fails(trial: Trial): boolean {

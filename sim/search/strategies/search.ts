@@ -32,7 +32,7 @@ import type { Scenario } from '../../run/scenario.ts';
 import { withSharedBaseline } from '../../run/shared-baseline.ts';
 import { withWorld } from '../../run/with-world.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
-import { OWN_RUN_INDEX, withOwnFaults } from '../coverage/own-faults.ts';
+import { isFailure, ownRun, withEvidence } from './own-run.ts';
 import { outcomeFrom, type SearchOutcome } from '../coverage/outcome.ts';
 import { surveyBroadcasts, type FanOuts } from './broadcasts.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
@@ -54,6 +54,7 @@ import {
   type Turn,
 } from './strategy.ts';
 import { SystematicPlan } from './systematic.ts';
+import { uncounted } from '../../run/counting-runs.ts';
 import { RunCounter } from '../trials/run-counter.ts';
 import { attempt, checkLastingState, failuresOf, type Attempt, type Trial } from '../trials/trial.ts';
 
@@ -312,12 +313,40 @@ export class SearchSpace {
   evaluate(index: number, evaluating: Evaluating): SearchOutcome {
     this.#checkLastingState();
     const { counter = new RunCounter('decide') } = evaluating;
+    const own = this.ownRunAt(index, counter.watch(this.scenario));
+    if (own !== undefined && isFailure(own, this.safetyOnly)) {
+      evaluating.progress?.(own.trial.faults);
+      evaluating.keep?.(own.trial, own.outcome);
+      return this.counted(this.outcomeOf(index, own.trial, own.outcome), counter);
+    }
     const scenario = counter.watch(this.scenarioFor(index, evaluating));
     const outcome = this.runSchedule({ ...evaluating, index, scenario, counter });
     if (this.subject !== 'programs' && !outcome.coverage.vacuity?.constantChecks.length)
       this.#lastWatched = Math.min(this.#lastWatched, index);
+    return this.counted(own ? withEvidence(outcome, this.outcomeOf(index, own.trial, own.outcome)) : outcome, counter);
+  }
+
+  /** The first schedule also carries the keys of `intended`, which apply to the gaps of the whole search. */
+  private counted(outcome: SearchOutcome, counter: RunCounter): SearchOutcome {
     counter.move('decide', 'schedule', { runs: 1, events: outcome.events });
-    return withOwnFaults(outcome, counter.watch(screening(this.scenario)), this.params);
+    const keys = [...this.nemesis.exceptions].flatMap(([key, how]) => (how === 'intended' ? [[key, 1] as const] : []));
+    if (outcome.index > 0 || keys.length === 0) return outcome;
+    return { ...outcome, coverage: { ...outcome.coverage, intended: Object.fromEntries(keys) } };
+  }
+
+  /** @internal */
+  protected ownRunAt(index: number, scenario: Scenario): Decided | undefined {
+    const own = index === 0 ? ownRun(scenario, this.params, this.nemesis) : undefined;
+    return own && this.decided(own, scenario);
+  }
+
+  /**
+   * Returns the scenario's own trial if it takes the place of the schedule with this index.
+   * @internal
+   */
+  ownTrialAt(index: number): Trial | undefined {
+    const own = this.ownRunAt(index, uncounted(this.scenario));
+    return own !== undefined && isFailure(own, this.safetyOnly) ? own.trial : undefined;
   }
 
   #checkLastingState(): void {
@@ -340,8 +369,7 @@ export class SearchSpace {
     const scenario = withWorld(this.scenario, (world) => {
       if (!hasDigest) world.isScreening = true;
       if (skipsReruns) world.skippedReruns = { wasNeeded: false };
-      // One schedule decides about a further run, so it always watches.
-      if (index > this.#lastWatched && index !== OWN_RUN_INDEX) world.guards.watchesInputs = false;
+      if (index > this.#lastWatched) world.guards.watchesInputs = false;
     });
     return runsPrograms ? scenario : withSharedBaseline(scenario);
   }

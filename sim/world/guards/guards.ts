@@ -16,6 +16,8 @@ export class Guards {
   host: SimulatedHost | undefined = undefined;
   /** Whether to look for checks whose inputs never change. */
   watchesInputs = true;
+  /** The bundled code of the nodes that run a file. */
+  readonly fileCode = new Set<string>();
   /** Whether the result lists the fields of the final state. */
   listsState = false;
   /** The number of each role's first waits and reads of the state that get a stack trace. Set it before adding nodes. */

@@ -162,7 +162,8 @@ test('a new node of a cache with a hit rate starts cold', () => {
 
 test('a removed node gets no requests', () => {
   const options = { users: 'rate: 50/s', faults: '{ isolate: redis.3, at: 4100ms }', checks: 'availability: 100%' };
-  expect([4, 2].map((to) => statusOf(scaled('through', 'instances: 3', to, options)))).toEqual(BOTH_WAYS);
+  const statusWith = (to) => simulate(scaled('through', 'instances: 3', to, options)).verdicts[0].status;
+  expect([4, 2].map(statusWith)).toEqual(BOTH_WAYS);
   for (const to of [0, 101]) expect(errorsIn(scaled('aside', 'instances: 3', to))).toEqual(['actions.0.to']);
 });
 

@@ -96,7 +96,8 @@ describe('brokers', () => {
     ['clog: log -> log.brokers.1', 'latency: p99 < 500ms', 'violated'],
     ['clog: log -> log.brokers.3', 'latency: p99 < 500ms', 'held'],
   ])('with `%s`, `%s` is %s', (fault, checks, status) => {
-    expect(statusOf(design({ users: 'rate: 20/s', faults: `{ ${fault}, at: 2s, for: 2s }`, checks }))).toBe(status);
+    const { verdicts } = simulate(design({ users: 'rate: 20/s', faults: `{ ${fault}, at: 2s, for: 2s }`, checks }));
+    expect(verdicts[0].status).toBe(status);
   });
 
   test('of two brokers, only the first is a voter', () => {

@@ -1,5 +1,5 @@
-/** The warnings about a vacuous pass, which runs, searches and matchers share. */
-import { warning, type Warning } from './warning.ts';
+/** The gaps of a vacuous pass, which runs, searches and matchers share. */
+import { diagnostic, type Diagnostic } from './diagnostic.ts';
 
 export interface ConstantCheck {
   readonly check: string;
@@ -15,27 +15,27 @@ export interface Vacuity {
   readonly callError?: string;
 }
 
-export const NO_CHECKS: Warning = warning(
+export const NO_CHECKS: Diagnostic = diagnostic(
   'no-checks',
   '',
-  'the scenario has no check, so only an exception can fail it. Add one to `checks`',
+  'the scenario has no check, so only an exception can fail it. Add one to `checks`, or reach an assertion',
 );
 
 /** `runs` names the runs, such as `60 schedules`. `unreached` lists the `sometimes` checks that none of them has met. */
-export function vacuityWarnings(
+export function vacuityGaps(
   found: Vacuity | undefined,
   unreached: readonly string[],
   runs: string,
-): readonly Warning[] {
-  const calls = `no call of a custom actor succeeded in ${runs}, even without faults: ${found?.callError}`;
+): readonly Diagnostic[] {
+  const calls = `no call of a custom node got a response in ${runs}, even without faults: ${found?.callError}`;
   const advice = 'Check the field names, the updates of the state and the duration';
   return [
-    ...(found?.callError === undefined ? [] : [warning('no-successful-call', '', calls)]),
+    ...(found?.callError === undefined ? [] : [diagnostic('no-successful-call', '', calls)]),
     ...(found?.constantChecks ?? []).map(({ check, inputs }) =>
-      warning('constant-check', check, `nothing that “${check}” reads changed in ${runs}: ${inputs}. ${advice}`),
+      diagnostic('constant-check', check, `nothing that “${check}” reads changed in ${runs}: ${inputs}. ${advice}`),
     ),
     ...unreached.map((check) =>
-      warning('never-reached', check, `“${check}” was not reached in ${runs}, so that situation is untested`),
+      diagnostic('never-reached', check, `“${check}” was not reached in ${runs}, so that situation is untested`),
     ),
   ];
 }
