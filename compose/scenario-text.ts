@@ -105,6 +105,7 @@ export function scenarioText(plan: ScenarioPlan, folder = '.'): string {
           `    // placed[${stringText(database)}].noRows('no total is negative', 'select * from orders where total < 0'),`,
         ]),
     '  ],',
+    ...(plan.intended === undefined ? [] : [`  intended: ${valueText(plan.intended, '  ', 12)},`]),
     '  expect: holds(),',
     `  nemesis: ${valueText({ profiles: PROFILES, limits: { ...QUIET, spare: jobs.length > 0 ? jobs : undefined } }, '  ', 11)},`,
     '});',

@@ -16,6 +16,7 @@ import {
   QUESTION,
   EXPECT,
   FAULTS,
+  INTENDED,
   NETWORK,
   NETWORK_FIELDS,
   RECORDED,
@@ -26,6 +27,7 @@ import {
 } from './language/top-level.ts';
 import { readChecks, readExpectedViolations } from './parser/checks.ts';
 import { readComponents } from './parser/components.ts';
+import { readIntended } from './parser/intended.ts';
 import { ownerOf, Reader } from './parser/reader.ts';
 import { readRecorded } from './parser/recorded.ts';
 import { readActions, readFaults } from './parser/timeline.ts';
@@ -39,7 +41,7 @@ export interface ParsedDesign {
   readonly design: Design;
   /** The errors, in the order of the file. */
   readonly problems: readonly Problem[];
-  /** The entries that have no effect, in the order of the file. Empty if there are problems. */
+  /** The entries that have no effect or are redundant, in the order of the file. Empty if there are problems. */
   readonly warnings: readonly Problem[];
 }
 
@@ -85,6 +87,7 @@ function readDesign(reader: Reader, name: string, root: Node | undefined): Desig
   const uses = readUses(reader, section(USES));
   const components = root === undefined ? [] : readComponents(reader, section(COMPONENTS), Object.keys(uses));
   const checks = readChecks(reader, section(CHECKS));
+  const intended = section(INTENDED);
   const network = section(NETWORK);
   const limits = section(SEARCH_LIMITS);
   const recorded = section(RECORDED);
@@ -100,6 +103,7 @@ function readDesign(reader: Reader, name: string, root: Node | undefined): Desig
     ...(section(ACTIONS) === undefined ? {} : { actions: readActions(reader, section(ACTIONS)) }),
     checks,
     broken: readExpectedViolations(reader, section(EXPECT)),
+    ...(intended && { intended: readIntended(reader, intended) }),
     network:
       network === undefined ? {} : reader.entries(network, NETWORK_FIELDS, [NETWORK.key], ownerOf('network')).values,
     ...(limits && {

@@ -113,7 +113,7 @@ class Writer {
   }
 
   text(): string {
-    const { name, question, run, seed, uses } = this.design;
+    const { name, question, run, seed, uses, intended } = this.design;
     const { site, lines: build } = this.build();
     const faults = buildFaults(this.design, site).map((fault) =>
       this.importedCall(
@@ -154,6 +154,7 @@ class Writer {
       ...(checks.length === 0 ? [] : [...checks.map((check) => `    ${check},`), '  ],']),
       ...(audits.length === 0 ? [] : [`  audits: ${argumentOf(audits)} => [${audits.join(', ')}],`]),
       `  steadyState: ${argumentOf([steadyState])} => (${steadyState}),`,
+      ...(intended === undefined ? [] : [`  intended: ${this.code(intended, 1)},`]),
       `  expect: ${expectation},`,
     ];
     return [

@@ -24,6 +24,7 @@ import {
   targetsOf,
 } from './clients/load/options.ts';
 import type { Call, LoadGenerator, LoadOptions, LoadRequests, LoadTlsOptions } from './clients/load/options.ts';
+import { logPlainExchange } from './clients/sessions/plain-exchanges.ts';
 import { RouteNames } from './clients/load/route-names.ts';
 import { credentialMasker, maskingErrors } from './secrets/load-credentials.ts';
 
@@ -138,7 +139,8 @@ function loadFrom(options: HttpLoadOptions): LoadGenerator {
   return generatorFrom(options, 'httpLoad', () => (thread) => {
     const agents = new HttpAgents(thread, agent);
     const routes = new RouteNames();
-    const mask = credentialMasker(thread.machine.run as World, thread.machine.name);
+    const world = thread.machine.run as World;
+    const mask = credentialMasker(world, thread.machine.name);
     mask(targets);
     return (n, random) => {
       const request = select(n, random);
@@ -147,10 +149,19 @@ function loadFrom(options: HttpLoadOptions): LoadGenerator {
       const opener = agents.opener(url, random);
       const call = { method: request.method, url, body: request.body === undefined ? null : valueOf(request.body) };
       const open = (): Http.ClientRequest => opener(call.method, request.headers);
-      return {
-        invocation: { endpoint: routes.of(call.method, url), ...operation(call) },
-        send: sender(thread, open, request.body, (answer) => ending(answer, call)),
+      const invocation = { endpoint: routes.of(call.method, url), ...operation(call) };
+      const sent = { route: invocation.endpoint, method: call.method, path: url.pathname, headers: {} };
+      const start = world.now;
+      const respond: Respond = ({ statusCode = 0, headers: received }, bytes, id) => {
+        const result = ending({ status: statusCode, body: valueOf(bytes) }, call);
+        const isError = statusCode >= 500;
+        const response = { status: statusCode, headers: received, body: isError ? bytes.toString() : '' };
+        const origin = { operation: id, session: 0, phase: 'load', request: sent, url } as const;
+        // The scenario may count a 5xx status as a success.
+        if (!isError || result[0] !== 'ok') logPlainExchange(world, { ...origin, start, end: world.now, ...response });
+        return result;
       };
+      return { invocation, send: sender(thread, open, request.body, respond) };
     };
   });
 }
@@ -215,14 +226,11 @@ function endingBy(okStatuses: readonly number[] | undefined): NonNullable<HttpLo
   };
 }
 
+type Respond = (response: Http.IncomingMessage, body: Buffer, operation: number) => readonly [Ending, unknown?];
+
 const sender =
-  (
-    thread: Thread,
-    open: () => Http.ClientRequest,
-    body: Buffer | undefined,
-    ending: (answer: HttpAnswer) => readonly [Ending, unknown?],
-  ): Call['send'] =>
-  (done) => {
+  (thread: Thread, open: () => Http.ClientRequest, body: Buffer | undefined, respond: Respond): Call['send'] =>
+  (done, operation) => {
     const request = open();
     const failed = (error: NodeJS.ErrnoException): void => {
       // If the client has rejected the server's certificate, the error is that of the verification.
@@ -233,10 +241,7 @@ const sender =
     request.on('error', failed).on('response', (response) => {
       const chunks: Buffer[] = [];
       response.on('error', failed).on('data', (chunk: Buffer) => chunks.push(chunk));
-      response.on('end', () => {
-        const answer = { status: response.statusCode as number, body: valueOf(Buffer.concat(chunks)) };
-        guarded(thread, () => done(...ending(answer)));
-      });
+      response.on('end', () => guarded(thread, () => done(...respond(response, Buffer.concat(chunks), operation))));
     });
     request.end(body);
     return () => void request.destroy();

@@ -41,9 +41,9 @@ export interface MachinesOptions {
    */
   readonly setup?: SetupOptions | readonly (SetupOptions | SqlSetupOptions)[];
   /**
-   * The checks for crashes, hangs, leaks and lost progress. `true` makes their violations fail the run, `false` turns
-   * them off, and an object such as `{ leaks: false }` sets each one.
-   * @defaultValue They are checks if the scenario has none of its own, and otherwise warnings.
+   * The checks for crashes, hangs, leaks, lost progress, server errors and races. `false` turns all of them off, and an
+   * object such as `{ leaks: false }` only some.
+   * @defaultValue `true`
    */
   readonly defaultChecks?: boolean | DefaultChecksOptions;
 }

@@ -2,6 +2,7 @@
 import {
   checkOptions,
   ConfigError,
+  disableFunctionGuards,
   REPLICA_GROUP,
   type NodeComponent,
   type NodeOptions,
@@ -107,6 +108,8 @@ export interface PlaceMachines {
     options?: MachinesOptions,
   ): { readonly [N in keyof M]: PlacedMachine<M[N]> };
 }
+
+disableFunctionGuards();
 
 /** Returns a `machines` function that resolves relative paths against `folder`. */
 export const machinesIn =

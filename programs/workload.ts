@@ -106,8 +106,7 @@ export const workloadIn =
     const options = given as unknown as WorkloadOptions;
     const plan = planOf(options);
     const { name = plan.kind, seed, faults, setup = [], defaultChecks: chosen = {} } = options;
-    const defaultChecks =
-      typeof chosen === 'object' ? { crashes: true, hangs: true, leaks: true, progress: false, ...chosen } : chosen;
+    const defaultChecks = typeof chosen === 'object' ? { progress: false, ...chosen } : chosen;
     const { question, pool, checks } = KINDS[plan.kind];
     const members = Array.from({ length: plan.instances }, (_, i) =>
       plan.instances === 1 ? pool.name : `${pool.name}-${i + 1}`,

@@ -1,5 +1,5 @@
 /** A good version is slow while it warms up, like any server that has just started, and canary analysis rejects it. */
-import { undecided } from '../sim/base/undecided.ts';
+import { undecided } from '../sim/base/diagnostics/undecided.ts';
 import { count, holds, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { rollout, steppedCanary, type RolloutState } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';

@@ -1,5 +1,5 @@
 /** A failed request has to be investigated, but the server that handled it has crashed and lost its log. */
-import { undecided } from '../sim/base/undecided.ts';
+import { undecided } from '../sim/base/diagnostics/undecided.ts';
 import { count, crash, holds, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { logCollector, type LogCollectorState } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';

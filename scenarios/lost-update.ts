@@ -1,5 +1,5 @@
 /** Two transactions read the same counter, and each writes back the value plus one. */
-import { undecided } from '../sim/base/undecided.ts';
+import { undecided } from '../sim/base/diagnostics/undecided.ts';
 import { holds, s, violates, type Check } from '../sim/index.ts';
 import { increments, postgres, type IncrementBy, type TransactionalStoreState } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';

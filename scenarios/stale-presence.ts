@@ -1,5 +1,5 @@
 /** A user who has disconnected is still shown as online. */
-import { undecided } from '../sim/base/undecided.ts';
+import { undecided } from '../sim/base/diagnostics/undecided.ts';
 import { count, crash, holds, hours, ms, s, violates, type Check } from '../sim/index.ts';
 import { connectionsOf, type ConnectionDirectoryState, type DeviceState } from '../models/index.ts';
 import { endCheck, held, violated } from '../models/base/end-check.ts';

@@ -55,8 +55,8 @@ export interface AsyncNodeOptions<S = Untyped>
    */
   readonly onExit?: 'fail' | 'stop' | 'restart';
   /**
-   * `true` makes an operation that never ends fail the run, and `false` ignores it. An object also sets how long to wait.
-   * @defaultValue A check if the scenario has none, otherwise a warning.
+   * An operation that never ends fails the run, unless this is `false`. An object also sets how long to wait.
+   * @defaultValue `true`
    */
   readonly defaultChecks?: boolean | AsyncDefaultChecks;
   /**

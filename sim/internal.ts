@@ -4,6 +4,9 @@
  */
 export * from './index.ts';
 
+export { SetUpError } from './base/errors.ts';
+export { requireWith } from './base/options.ts';
+export { disableFunctionGuards } from './run/guarded-functions.ts';
 export { nearest } from './base/nearest.ts';
 export { checkIdOf, isCheckNamed } from './check/core/check-id.ts';
 export { SIMULATION_GAP, type ReportsGaps } from './check/core/gaps.ts';
@@ -25,7 +28,14 @@ export { REPLICA_GROUP } from './faults/nemesis/topology.ts';
 export { clientGroups, userRequests } from './history/client-groups.ts';
 export { runUntil } from './kernel/engine.ts';
 export { isWithin } from './metrics/within-limit.ts';
-export { findParam, hasOpenParams, withOpenParams, type NamedParam, type OpenParams } from './run/params.ts';
+export {
+  findParam,
+  hasOpenParams,
+  readParams,
+  withOpenParams,
+  type NamedParam,
+  type OpenParams,
+} from './run/params.ts';
 export { Digest, textDigest } from './trace/digest.ts';
 export { SERVICE_NAME } from './trace/service-requests.ts';
 export { TRACE_KINDS } from './trace/trace.ts';

@@ -8,6 +8,7 @@ import { NO_FAULTS, profileNamed } from '../sim/faults/nemesis/profiles.ts';
 import { knownTargets } from '../sim/faults/core/targets.ts';
 import { parseSchedule, scheduleJson, type FaultSchedule } from '../sim/faults/core/schedule.ts';
 import { watchLastingState } from '../sim/run/lasting-state.ts';
+import { watchSharedMemory } from '../sim/run/reject-shared-memory.ts';
 import type { Scenario } from '../sim/run/scenario.ts';
 import { nemesisOf, type NemesisOf } from '../sim/run/topology-of.ts';
 import { reactiveTurns } from '../sim/search/strategies/mixed-search.ts';
@@ -78,6 +79,7 @@ export function settingOf(scenario: Scenario, options: FaultSchedulesOptions): S
   expectManyRuns(scenario.name);
   const nemesis = nemesisOf(scenario, params);
   watchLastingState(scenario);
+  watchSharedMemory(scenario);
   const profiles =
     profile === undefined ? nemesis.profiles : [typeof profile === 'string' ? profileNamed(profile) : profile];
   oneOf(strategy, STRATEGIES, 'strategy');

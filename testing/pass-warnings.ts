@@ -2,7 +2,7 @@
 import { warningText } from '../reports/model/warning-sections.ts';
 import { valueAt } from '../sim/base/collections.ts';
 import { vacuityGaps, type Vacuity } from '../sim/base/diagnostics/vacuity.ts';
-import { warning, warningKey, type Warning } from '../sim/base/warning.ts';
+import { warning, warningKey, type Warning } from '../sim/base/diagnostics/warning.ts';
 import type { RunResult } from '../sim/run/result.ts';
 import { mergeVacuity, vacuityOf } from '../sim/run/vacuity.ts';
 

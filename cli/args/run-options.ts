@@ -41,7 +41,7 @@ export const runOptions = <T>(command: Argv<T>) =>
       type: 'string',
       array: true,
       default: [] as string[],
-      defaultDescription: 'your project’s scenarios, or all bundled ones',
+      defaultDescription: 'your project’s scenarios',
       describe: 'Scenario names, patterns or files (.yaml, .ts, .js). file.ts#name selects one scenario in a file',
     }),
   )

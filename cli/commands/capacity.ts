@@ -12,12 +12,11 @@ import type { Terminal } from '../host/terminal.ts';
 import type { CapacityArguments } from '../args/experiment-options.ts';
 import { parseWallTime } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
-import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { commonWarnings } from '../../sim/experiment/run-notes.ts';
 import { execute } from '../run/run-threads.ts';
 import { experimentOutline } from '../../reports/experiment/outline.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { loadText } from '../../reports/experiment/rows.ts';
-import { printable } from '../../explain/base/printable.ts';
 
 /** Without `--replications`, a load gets few runs, and more while its result is close to an SLO's limit. */
 const ADAPTIVE = { replications: 2, maxReplications: 80 } as const;
@@ -56,8 +55,6 @@ export async function findCapacity(
     .toSorted((a, b) => a.load - b.load)
     .map((probe) => ({ ...probe, ...(isFound && !probe.met && { unmet: [] }), label: `${load}=${loadText(probe)}` }));
   const report = experimentOutline(isFound ? 'passed' : 'failed', { notices, configurations, policy });
-  for (const { check, message } of isFound ? report.findings : [])
-    terminal.err(printable(`${check} is violated within the capacity, at ${message}`));
   const head = {
     review: report,
     title: `capacity ${scenario.name}`,

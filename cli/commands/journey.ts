@@ -10,7 +10,7 @@ import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/i
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
-import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { commonWarnings } from '../../sim/experiment/run-notes.ts';
 import { readText } from '../../harness/host/files.ts';
 import { inPackage } from '../../harness/host/package-paths.ts';
 import type { StepTask } from '../experiment/journey-step.ts';

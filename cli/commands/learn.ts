@@ -27,7 +27,7 @@ import { pathFrom } from '../../programs/os/base/host-paths.ts';
 import { parseWallTime } from '../../harness/host/parse-values.ts';
 import { execute } from '../run/run-threads.ts';
 import { experimentOutline } from '../../reports/experiment/outline.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 
 /** The same recording always gives the same replay. */
 const SEED = '1';

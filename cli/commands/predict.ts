@@ -10,7 +10,7 @@ import { parseParamArguments } from '../args/parse-params.ts';
 import { requireInteger, seedFrom, parseWallTime } from '../../harness/host/parse-values.ts';
 import { deliver, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
-import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { commonWarnings } from '../../sim/experiment/run-notes.ts';
 import type { ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { pageStyle } from '../../harness/pages/write-reports.ts';
@@ -20,7 +20,7 @@ import { designFile, readDesign } from '../load/yaml-designs.ts';
 import { execute } from '../run/run-threads.ts';
 import { experimentOutline } from '../../reports/experiment/outline.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
-import { warning } from '../../sim/base/warning.ts';
+import { warning } from '../../sim/base/diagnostics/warning.ts';
 
 /** Fewer runs give no useful interval. */
 const REPLICATIONS = { min: 3, max: 1_000 };

@@ -108,5 +108,6 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   if (replayObstacle(result) !== undefined) return ExitCode.undecided;
   const advice = adviceOn(entry, repro, retestCommandFor(one, path));
   if (advice !== undefined) terminal.err(printable(advice));
+  if (entry.replay?.outcome === 'undecided now') return ExitCode.undecided;
   return entry.replay?.outcome === 'identical' ? ExitCode.asExpected : ExitCode.diverged;
 }

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { runOutline } from '../../reports/model/run-outline.ts';
-import type { WarningPolicy } from '../../sim/base/warning.ts';
+import type { WarningPolicy } from '../../sim/base/diagnostics/warning.ts';
 import { ConfigError, parseSchedule } from '../../sim/index.ts';
 import { errorOf, isBroken, type ReportEntry, type BrokenEntry } from '../../reports/model/entry.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';

@@ -7,7 +7,7 @@ import { planOf, searchName } from '../../harness/search/plan-search.ts';
 import { ResultFiles } from '../../harness/search/result-files.ts';
 import type { SearchPlan } from '../../harness/search/search-plan.ts';
 import { searchFileOf } from '../../harness/search/search-results.ts';
-import { distinctWarnings } from '../../sim/base/warning.ts';
+import { distinctWarnings } from '../../sim/base/diagnostics/warning.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { spacesOf } from '../../sim/search/repros/neighbourhood.ts';
 import { subjectOf } from '../../sim/search/results/tally.ts';

@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { printable } from '../../explain/base/printable.ts';
 import { ruleOf } from '../../sim/base/diagnostics/diagnostic.ts';
-import { reviewWarnings, type Warning, type WarningPolicy } from '../../sim/base/warning.ts';
+import { reviewWarnings, type Warning, type WarningPolicy } from '../../sim/base/diagnostics/warning.ts';
 import { ConfigError, readParams, type Finding } from '../../sim/index.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { durationText, ms } from '../../sim/base/time.ts';

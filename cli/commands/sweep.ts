@@ -11,7 +11,7 @@ import type { Terminal } from '../host/terminal.ts';
 import type { SweepArguments } from '../args/experiment-options.ts';
 import { parseWallTime } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
-import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { commonWarnings } from '../../sim/experiment/run-notes.ts';
 import { execute } from '../run/run-threads.ts';
 import { experimentOutline } from '../../reports/experiment/outline.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';

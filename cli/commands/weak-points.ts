@@ -24,7 +24,7 @@ import { oneScenario } from '../args/one-scenario.ts';
 import type { WeakPointsArguments } from '../args/weak-points-options.ts';
 import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { withThreads } from '../run/run-threads.ts';
-import { commonWarnings } from '../experiment/scenario-warnings.ts';
+import { commonWarnings } from '../../sim/experiment/run-notes.ts';
 import { weakPointsOutline } from '../../reports/experiment/outline.ts';
 import { printable } from '../../explain/base/printable.ts';
 import { withContext } from '../host/print-error.ts';
@@ -52,7 +52,6 @@ export async function findWeakPoints(
   const { seed, violated } = without;
   const report = weakPointsOutline(without, damages, { notices: commonWarnings(scenario, [without.params]), policy });
   if (violated.length > 0) terminal.err(printable(`violated even without faults: ${violated.join(', ')}`));
-  for (const { subject, message } of report.untested) terminal.err(printable(`${subject} is undecided ${message}`));
   const head = {
     review: report,
     title: `weak points of ${scenario.name}`,

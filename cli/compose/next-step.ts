@@ -151,7 +151,9 @@ function stepOf(plan: ScenarioPlan, run: FirstRun, folder: string): string | und
   const exit = exitsOf(run).find(({ at, code }) => code !== 0 && at > s(1));
   if (exit !== undefined) return `find out why ${exit.node} exits without any fault, with ${exit.text}`;
   if (sessions.length === 0) return 'no HTTP port is known, so there is no load: set x-orrery.load.url';
-  return loadStep(sessions, plan) ?? (diagnostics.find(({ code }) => code === 'missing-stub') ?? problems[0])?.message;
+  return (
+    loadStep(sessions, plan) ?? (run.verdicts.find(({ reason }) => reason === 'missing-stub') ?? problems[0])?.message
+  );
 }
 
 /** Returns undefined if the set-up works. */

@@ -7,11 +7,12 @@ import { writeAtomically } from '../../harness/host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { printable } from '../../explain/base/printable.ts';
 import type { Outline } from '../../reports/model/report.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { exitCodeFor, type ExitCode } from '../host/exit-codes.ts';
 import { acceptanceSection, warningText } from '../../reports/model/warning-sections.ts';
 import { sectionBody } from '../../reports/print/terminal.ts';
 import { PLAIN } from '../../reports/base/paint.ts';
+import { verdictLines } from '../../reports/experiment/warning-paragraphs.ts';
 
 type Format = (typeof FORMATS)[number];
 
@@ -59,6 +60,7 @@ export function deliver(outlets: readonly OutputTarget[], result: ExperimentResu
       terminal.err(`${format} ${path}`);
     }
   }
+  for (const line of verdictLines(report)) terminal.err(printable(line));
   for (const one of report.warnings) if (!shown.includes(one)) terminal.err(printable(`warning: ${warningText(one)}`));
   for (const line of sectionBody(acceptanceSection(report, scenario), PLAIN)) terminal.err(line);
   return exitCodeFor(report.status);

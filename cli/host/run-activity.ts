@@ -5,7 +5,7 @@ import { exemptWith } from '../../programs/os/base/untimed.ts';
 import { activityListeners, type ActivityListener, type RunningProgram } from '../../programs/os/base/activity.ts';
 import { s, World, type Scenario } from '../../sim/internal.ts';
 import { instantText } from '../../sim/base/time.ts';
-import { disableDefaultHangGuard } from '../../sim/run/hangs/hang-guard.ts';
+import { disableDefaultHangGuard } from '../../sim/run/hangs/timeout.ts';
 import { EventKind } from '../../sim/world/event-kind.ts';
 import { runningLoader } from '../boot/running-loader.ts';
 import { SAMPLE, type Sample } from './thread-location.ts';
@@ -41,6 +41,13 @@ const FOLLOWED = {
     start.call(this);
     listener.begins('simulator');
   },
+  finishChecks<T>(finish: () => T): T {
+    listener.begins('handler');
+    const verdicts = finish();
+    listener.begins('simulator');
+    return verdicts;
+  },
+  restartTimeout: (): void => pulse.beat(),
   dispatch(this: World): void {
     if (this.now >= nextMilestone) {
       const stage = this.experiment?.stage;

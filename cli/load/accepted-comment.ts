@@ -2,7 +2,7 @@
  * Stores the entries of orrery.known.yaml that accept a diagnostic as a comment in the scenario's bundle, so that every thread
  * and every machine of a search gets them.
  */
-import { warningKey } from '../../sim/base/warning.ts';
+import { warningKey } from '../../sim/base/diagnostics/warning.ts';
 import { ConfigError, type Scenario } from '../../sim/internal.ts';
 import { withBundledNames } from '../../sim/migration/index.ts';
 import { acceptingKeys } from '../../harness/load/accepting.ts';

@@ -52,7 +52,7 @@ function withoutInitial({ initial, ...rest }: Settings): { budget?: number } {
  * is `precondition-failed`.
  */
 const OBJECTS: Readonly<Record<string, (of: typeof Specifications, settings: Settings) => Specification>> = {
-  register: (of, settings) => of.register({ ...settings, failedCasObserves: true }),
+  register: (of, settings) => of.register(settings),
   'append-store': (of, settings) => of.appendStore(withInitial(settings, isSequence, 'a string or a list')),
   counter: (of, settings) => of.counter(withInitial(settings, isNumber, 'an integer')),
   'grow-only-set': (of, settings) => of.growOnlySet(withInitial(settings, isList, 'a list of elements')),

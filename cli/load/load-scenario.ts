@@ -15,6 +15,8 @@ import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
 import { digestedText } from '../../sim/migration/index.ts';
 import { watchLastingState } from '../../sim/run/lasting-state.ts';
+import { watchSharedMemory } from '../../sim/run/reject-shared-memory.ts';
+import { withWorld } from '../../sim/run/with-world.ts';
 import type { ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 import { accepting, acceptingBundled, withAcceptedComment, withoutAcceptedComment } from './accepted-comment.ts';
 import { bundler } from './bundler.ts';
@@ -35,7 +37,7 @@ import { isYamlFile, isComposeFile, hasPrograms, type LoadedScenario } from '../
 import { withSimulatedHost } from './loading-host.ts';
 import { singleScenario } from './single-scenario.ts';
 import { terminalOf } from '../host/terminal.ts';
-import { unusedFlows, withWarnings } from './unused-flows.ts';
+import { unusedFlows } from './unused-flows.ts';
 
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 
@@ -195,11 +197,15 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
     json === undefined ? await codeDigest(bundle, data) : textDigest(designJsonIn(digestedText(plain)) as string);
   const list = Array.isArray(exported) ? (exported as unknown[]) : [exported];
   if (list.length === 0) throw new ConfigError(`${path}: default export`, exported, 'at least one scenario');
-  const warnings = [...unusedFlows(bundle), ...dropped];
+  const inSource = { mistakes: unusedFlows(bundle), gaps: dropped };
   const scenarios = list.map((one) =>
-    accepting(withWarnings(data.recordedIn(checkScenario(one, path), bundle), warnings), bundle),
+    accepting(
+      withWorld(data.recordedIn(checkScenario(one, path), bundle), ({ guards }) => (guards.inSource = inSource)),
+      bundle,
+    ),
   );
   scenarios.forEach(watchLastingState);
+  scenarios.forEach(watchSharedMemory);
   const several = list.length > 1 && { namesInFile: scenarios.map(({ name }) => name) };
   return scenarios.map((scenario) => ({ scenario, file, given: path, code, bundle, inputs: data.paths, ...several }));
 }

@@ -10,7 +10,7 @@ let loading = 0;
 
 /**
  * A library that keeps `Date.now` or `setTimeout` in a variable when it loads gets the function that later runs use.
- * The warnings about the timers that it leaves are added to `dropped`.
+ * The timers that it leaves are added to `dropped`.
  */
 export async function withSimulatedHost<T>(evaluate: () => Promise<T>, dropped: ActorWarning[]): Promise<T> {
   const load: { host: SimulatedHost | undefined } = { host: newLoadingHost() };

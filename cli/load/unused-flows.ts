@@ -6,7 +6,6 @@
  */
 import { SourceMap, type SourceMapping } from 'node:module';
 import { posix } from 'node:path';
-import type { Scenario, World } from '../../sim/internal.ts';
 import { actorWarning, type ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 
 const GENERATOR = /^(?:function\* ([\w$]+)\(|var ([\w$]+) = function\*)/gm;
@@ -43,16 +42,4 @@ function sourceAt(bundle: string, line: number, column: number): string | undefi
   if (entry.generatedLine !== line || entry.generatedColumn === 0 || entry.originalSource.includes('node_modules/'))
     return undefined;
   return `${posix.basename(entry.originalSource)}:${entry.originalLine + 1}`;
-}
-
-/** Returns a scenario whose runs have these warnings. */
-export function withWarnings(scenario: Scenario, warnings: readonly ActorWarning[]): Scenario {
-  if (warnings.length === 0) return scenario;
-  return {
-    ...scenario,
-    build(context): unknown {
-      (context.world as World).guards.inSource = warnings;
-      return scenario.build(context);
-    },
-  };
 }

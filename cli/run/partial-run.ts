@@ -3,6 +3,7 @@ import { clipped, printable, untabbed } from '../../explain/base/printable.ts';
 import { assertionsIn } from '../../sim/check/core/assertions.ts';
 import { CheckRunner } from '../../sim/check/core/check-runner.ts';
 import { undecidedAfterGaps } from '../../sim/check/core/gaps.ts';
+import { judge } from '../../sim/run/judge.ts';
 import { setUpVerdicts, setUpWarnings } from '../../sim/check/core/set-up-problems.ts';
 import { startUpVerdicts } from '../../sim/check/core/start-up.ts';
 import type { Operation, Scenario, Verdict, World } from '../../sim/internal.ts';
@@ -99,6 +100,7 @@ function operationRows({ world, dropped }: Followed): Row[] {
 
 function problemRows(world: World, final: readonly Verdict[] | undefined): Row[] {
   const runner = world.observers.find((observer) => observer instanceof CheckRunner);
+  const judgement = judge([], setUpWarnings(world), world);
   const verdicts =
     final ??
     undecidedAfterGaps(
@@ -107,6 +109,7 @@ function problemRows(world: World, final: readonly Verdict[] | undefined): Row[]
         ...assertionsIn(world).verdicts.filter(({ status, kind }) => status === 'violated' && kind === 'always'),
         ...startUpVerdicts(world, runner?.view.firstFaultAt),
         ...setUpVerdicts(world, runner?.view.firstFaultAt),
+        ...judgement.verdicts,
       ],
       world,
     );
@@ -114,6 +117,6 @@ function problemRows(world: World, final: readonly Verdict[] | undefined): Row[]
     ...verdicts
       .filter(({ status, unjudged }) => status !== 'held' && unjudged !== true)
       .map(({ status, check, message }): Row => [status === 'violated' ? status : 'problem', `${check}: ${message}`]),
-    ...setUpWarnings(world).map(({ message }): Row => ['warning', message]),
+    ...judgement.warnings.map(({ message }): Row => ['warning', message]),
   ];
 }

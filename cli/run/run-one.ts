@@ -2,7 +2,7 @@
 import { leadingVerdict } from '../../explain/facts/headline.ts';
 import { codedWarnings } from '../../reports/model/run-outline.ts';
 import { dockerTexts } from '../../reports/views/docker-terms.ts';
-import { reviewWarnings, type WarningPolicy } from '../../sim/base/warning.ts';
+import { reviewWarnings, type WarningPolicy } from '../../sim/base/diagnostics/warning.ts';
 import { join } from 'node:path';
 // The global would load this module after V8's flags have changed, and so without its precompiled code.
 import { performance } from 'node:perf_hooks';
@@ -112,11 +112,7 @@ function runOne(one: LoadedScenario, plan: RunPlan, write: Write, report: Report
   }
   const summary = plan.summary ? { summary: summariseRun(counted) } : {};
   const compared = plan.kept === undefined ? { result } : comparedWithRepro(result, one, plan.kept, params);
-  const warnings = runWarnings({
-    ...counted,
-    diagnostics: compared.result.diagnostics,
-    routeWarnings: result.routeWarnings ?? [],
-  });
+  const warnings = runWarnings({ ...counted, diagnostics: compared.result.diagnostics });
   const review = reviewWarnings(codedWarnings(warnings), plan.policies?.get(result.scenario));
   const contrast = twin && result.status === 'held' && contrastOf(result, run(twin, { seed: plan.seed ?? twin.seed }));
   const entry: RunEntry = {

@@ -48,6 +48,7 @@ export interface ScenarioPlan {
   readonly name: string;
   readonly seconds: number;
   readonly defaultChecks: boolean | object;
+  readonly intended: Readonly<Record<string, string>> | undefined;
   readonly checks: readonly SqlCheck[];
   readonly entries: readonly Entry[];
   readonly names: Readonly<Record<string, string | readonly string[]>>;

@@ -1,8 +1,9 @@
 /** Reads the duration and the checks of `x-orrery`. */
 import { unique } from '../../project/base/data.ts';
+import { intendedKeyProblem } from '../../sim/base/diagnostics/exceptions.ts';
 import { parseDuration, s, type Duration } from '../../sim/index.ts';
 import { checkSettingsFrom } from '../../programs/checks/options.ts';
-import type { Entry, Env, SqlCheck } from '../base/model.ts';
+import type { Entry, Env, ScenarioPlan, SqlCheck } from '../base/model.ts';
 import { connectionsOf } from '../servers/postgres-connections.ts';
 import { mainDatabaseOf } from '../servers/postgres-init.ts';
 import type { Settings } from '../settings/settings.ts';
@@ -21,7 +22,16 @@ export function secondsOf(settings: Settings): number {
   return settings.reject(['duration'], duration, `at least ${LEAST_SECONDS}s, for the warm-up, faults and recovery`);
 }
 
-/** The default checks stay checks, instead of warnings, when the project adds its own. */
+export function intendedOf(settings: Settings): ScenarioPlan['intended'] {
+  const { intended } = settings.data;
+  for (const key of Object.keys(intended ?? {})) {
+    const expected = intendedKeyProblem(key);
+    if (expected !== undefined) settings.reject(['intended', key], key, expected);
+  }
+  return intended;
+}
+
+/** The scenario's text spells out the switches, and repros store its digest. */
 export function defaultChecksOf(settings: Settings): boolean | object {
   const { defaultChecks } = settings.data;
   if (defaultChecks === undefined) return true;

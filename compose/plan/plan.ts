@@ -11,7 +11,7 @@ import type { ComposeProject } from '../draft/compose-project.ts';
 import type { Target } from '../load/recording.ts';
 import { addService } from './add-service.ts';
 import { addSetupSteps, servicesFor } from './add-setup.ts';
-import { checksOf, defaultChecksOf, secondsOf } from './checks.ts';
+import { checksOf, defaultChecksOf, intendedOf, secondsOf } from './checks.ts';
 import { addContainerNames } from './container-names.ts';
 import { containerOptionsOf } from './container-options.ts';
 import type { Simulated } from '../settings/attributes.ts';
@@ -70,6 +70,7 @@ export function planOf(project: ComposeProject, files: Files, folder: string): S
     seconds: secondsOf(project.settings),
     checks: checksOf(project.settings, entries),
     defaultChecks: defaultChecksOf(project.settings),
+    intended: intendedOf(project.settings),
     entries,
     setup: [...taken, ...planner.setup],
     jobs,

@@ -126,6 +126,10 @@ export const SETTINGS = v.strictObject({
     mapOf(v.union([v.array(text), withUnits(orBoolean(v.union([v.boolean(), text])))])),
     'Switches for the default checks, such as leaks: false, and the tables or columns that experiments ignore.',
   ),
+  intended: field(
+    mapOf(text),
+    'The findings and gaps that are intended, as the report prints them, each with its reason.',
+  ),
   stubs: field(mapOf(mapOf(response)), 'The responses of outside APIs, by host name and then by method and path.'),
   setup: field(
     oneOrMore(v.union([text, setupStep])),

@@ -1,5 +1,5 @@
 /** Finds a dependency that answers no call at the end of the run, while a fallback or a cache keeps requests succeeding. */
-import { onePerSubject, warning, type Warning } from '../../sim/base/warning.ts';
+import { onePerSubject, warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import { failsMoreOften } from '../../sim/check/core/service-level.ts';
 import { type Micros, type RunView } from '../../sim/index.ts';
 import { recoveryLimitOf } from '../build/disturbances.ts';

@@ -1,6 +1,7 @@
 /** Finds the runs in which an `sqs` FIFO queue has done more than the product does. */
 import { FirstValues } from '../../sim/base/collections.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { s, type Micros, type RunView } from '../../sim/index.ts';
 import { DEDUPLICATION, ORDERED, SQS } from '../components/queue.ts';
 import { valueOf } from '../core/field.ts';
@@ -29,18 +30,18 @@ function watch(queue: Component, topology: Topology, view: RunView): () => reado
     if (firstSends !== undefined && at - firstSends.first(key, at) > DEDUPLICATION_INTERVAL) lateRepeats++;
   });
   const throttled = (): Warning =>
-    warning(
+    diagnostic(
       'overload',
       name,
       `${name} got ${peak} messages in one second, and SQS throttles a FIFO queue above ${SENDS_PER_SECOND} single sends; use \`type: queue\` if you send batches or use high throughput mode`,
-      'product-quota',
+      { cause: 'product-quota' },
     );
   const repeated = (): Warning =>
-    warning(
-      'hidden-duplicates',
+    diagnostic(
+      'optimistic-default',
       name,
       `${name} ignored a request that was repeated after more than 5 minutes ${timesText(lateRepeats)}, and SQS would deliver it again; retry sooner, or set \`deduplication: no\` and deduplicate in the consumer`,
-      'deduplication-interval',
+      { cause: 'deduplication-interval' },
     );
   return () => [...(peak > SENDS_PER_SECOND ? [throttled()] : []), ...(lateRepeats > 0 ? [repeated()] : [])];
 }

@@ -1,5 +1,5 @@
-/** A finder observes a run for one kind of warning. */
-import type { Warning } from '../../sim/base/warning.ts';
+/** A finder observes a run for one kind of diagnostic. */
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { Verdict } from '../../sim/index.ts';
 
 /** Called when the run has ended. */

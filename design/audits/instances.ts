@@ -1,5 +1,6 @@
 /** Finds instances that the platform has killed, or has never made ready. */
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
+import { warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import { sum } from '../../sim/base/collections.ts';
 import type { RunView } from '../../sim/index.ts';
 import { RELEASE, releaseStartupTime } from '../components/release.ts';
@@ -37,6 +38,6 @@ export const stuckReleases =
       const neverStarts = (releaseStartupTime(release) ?? 0) >= FOREVER;
       const message = `the release ${release.name} is stuck: its new instances have not become ready, and nothing has rolled it back`;
       return phase === 'stuck' || (neverStarts && UNDER_WAY.includes(phase))
-        ? warning('stuck-work', release.name, message, 'not-ready')
+        ? diagnostic('stuck-work', release.name, message, { cause: 'not-ready' })
         : [];
     });

@@ -1,5 +1,5 @@
 /** Finds jobs that finish far later than a `queue delay` check suggests, because that check ends at the first delivery. */
-import { onePerSubject, warning, type Warning } from '../../sim/base/warning.ts';
+import { onePerSubject, warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import { durationText, Histogram, type RunView } from '../../sim/index.ts';
 import { DEFAULT_SCOPE, targetsOf } from '../../sim/slo/scoped-target.ts';
 import { followJobs, type JobSource } from '../checks/completion-time.ts';

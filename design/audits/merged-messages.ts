@@ -1,7 +1,9 @@
 /** Finds a queue or a log whose deduplication drops the messages of a second publisher, as if they were retries. */
 import { FirstValues } from '../../sim/base/collections.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic, type Evidence } from '../../sim/base/diagnostics/diagnostic.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { RunView } from '../../sim/index.ts';
+import { DEDUPLICATION } from '../components/queue.ts';
 import { valueOf } from '../core/field.ts';
 import type { Component } from '../framework/component-type.ts';
 import { Routes } from '../framework/routes.ts';
@@ -23,22 +25,25 @@ function watch(
   const alternatives = new Map(publishers.map(({ name }) => [name, routes.alternativesTo(name)]));
   const firstPublishers = new FirstValues<string>();
   const outcomes = { total: 0, failed: 0 };
+  let evidence: Evidence | undefined;
   for (const node of refsOf(topology, queue.name))
-    view.observe?.(node, (event, call) => {
+    view.observe?.(node, (event, call, at) => {
       const publisher = nameOf.get(call.callerNode?.id ?? '');
       const key = event === 'succeeded' ? idempotencyKeyOf(call) : undefined;
       if (publisher === undefined || key === undefined) return;
       outcomes.total++;
       const first = firstPublishers.first(key, publisher);
-      if (first !== publisher && alternatives.get(first)?.has(publisher) !== true) outcomes.failed++;
+      if (first === publisher || alternatives.get(first)?.has(publisher) === true) return;
+      outcomes.failed++;
+      evidence ??= { at, nodes: [node.id] };
     });
   return () =>
-    outcomes.failed > 0
-      ? warning(
+    evidence !== undefined
+      ? diagnostic(
           'lost-work',
           queue.name,
           `${queue.name} dropped ${outcomes.failed} of ${outcomes.total} messages, because another component had published one for the same request; set \`deduplication: no\`, or keep only one publisher`,
-          'deduplicated',
+          { cause: 'deduplicated', evidence },
         )
       : [];
 }
@@ -48,8 +53,7 @@ export function mergedMessages(topology: Topology, view: RunView): Finder {
   const watched = all.flatMap((queue) => {
     const publishers = all.filter(({ calls }) => calls.some(({ to }) => to === queue.name));
     if (queue.type.buffers !== true || publishers.length < 2) return [];
-    const setting = queue.type.optimism?.(queue, all)?.field;
-    return setting !== undefined && valueOf(queue, setting) === true ? watch(queue, publishers, topology, view) : [];
+    return valueOf(queue, DEDUPLICATION) ? watch(queue, publishers, topology, view) : [];
   });
   return () => watched.flatMap((find) => find());
 }

@@ -1,7 +1,8 @@
 /** Finds a server, a replica or a rate limiter that receives more than it can sustain. The ledger covers queues and logs. */
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { overloadText, perSecondText } from '../../sim/check/steady-state/backlog-growth.ts';
 import { samplesOf } from '../../sim/check/steady-state/backlog-trend.ts';
 import { backlogGrowth, meanBetween, s, type Micros, type NodeRef, type RunView } from '../../sim/internal.ts';
@@ -21,7 +22,7 @@ function exceededQuota(name: string, until: Micros, { metrics }: RunView, { id }
   const admitted = metrics.total(id, 'admitted');
   if (admitted <= limit * seconds + SIGNIFICANCE * Math.sqrt(limit * seconds)) return [];
   const rates = `${perSecondText(admitted / seconds)} arrive, and it allows ${perSecondText(limit)}`;
-  return warning('overload', name, `${name} is using up its quota: ${rates}; raise its \`rate\``);
+  return diagnostic('overload', name, `${name} is using up its quota: ${rates}; raise its \`rate\``);
 }
 
 function growingQueue(name: string, until: Micros, { metrics }: RunView, { id }: NodeRef): Warning | [] {
@@ -34,7 +35,7 @@ function growingQueue(name: string, until: Micros, { metrics }: RunView, { id }:
   const series = growth === undefined ? undefined : served?.toJSON().series;
   if (growth === undefined || series === undefined) return [];
   const rate = (meanBetween(series, (3 * until) / 4, until) * s(1)) / series.bucketUs;
-  return warning('overload', name, `the queue of ${id} grows: ${overloadText(rate + growth, rate)}`);
+  return diagnostic('overload', name, `the queue of ${id} grows: ${overloadText(rate + growth, rate)}`);
 }
 
 /** A replica applies one write at a time, so its backlog is in its log. After a fault, it may just be catching up. */
@@ -45,19 +46,19 @@ function laggingReplica(name: string, until: Micros, view: RunView, node: NodeRe
   const applied = appliedIndex(state);
   if (length - applied <= SIGNIFICANCE * Math.sqrt(length)) return [];
   const rates = overloadText((length * s(1)) / (until - WARM_UP), (applied * s(1)) / (view.end - WARM_UP));
-  return warning('overload', name, `the replica ${node.id} falls behind on its writes: ${rates}`);
+  return diagnostic('overload', name, `the replica ${node.id} falls behind on its writes: ${rates}`);
 }
 
 export const overloads =
   (topology: Topology, view: RunView): Finder =>
-  (verdicts) => {
+  () => {
     const all = [...topology.components.values()];
     const until = Math.min(
       view.end,
       Math.max(0, ...all.flatMap((one) => one.type.clients?.stopsAt(one, view.end) ?? [])),
     );
     // A load that ends early is a batch, which is meant to pile up.
-    if (until <= WARM_UP || until < view.end - s(1) || verdicts.some(({ status }) => status === 'undecided')) return [];
+    if (until <= WARM_UP || until < view.end - s(1)) return [];
     return all.flatMap((one) =>
       refsOf(topology, one.name)
         .flatMap((node) =>

@@ -1,5 +1,5 @@
 /** Finds deferred writes that reach a store out of order, so that an older value replaces a newer one. */
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { Micros, NodeRef, RunView } from '../../sim/index.ts';
 import { buildAccounts } from '../build/ledger.ts';

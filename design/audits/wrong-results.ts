@@ -1,5 +1,5 @@
 /** Evaluates the guarantees that every design wants and the ledger does not see, if the design has not listed them. */
-import { warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
 import type { RunView } from '../../sim/index.ts';
 import { buildChecks } from '../build/checks.ts';
 import type { Design } from '../core/design.ts';
@@ -9,9 +9,9 @@ import { missingTypes } from '../validation/check-problems.ts';
 import type { Finder } from './finder.ts';
 
 const GUARANTEES = [
-  { name: 'windows', value: 'exactly once', harm: 'events were not counted exactly once in their windows' },
-  { name: 'pages', value: 'each row once', harm: 'a listing skipped or repeated rows' },
-  { name: 'locks', value: 'mutual exclusion', harm: 'a former lock holder wrote after a later one' },
+  { name: 'windows', value: 'exactly once' },
+  { name: 'pages', value: 'each row once' },
+  { name: 'locks', value: 'mutual exclusion' },
 ];
 
 export function wrongResults(design: Design, topology: Topology, ledger: RequestLedger, view: RunView): Finder {
@@ -19,12 +19,16 @@ export function wrongResults(design: Design, topology: Topology, ledger: Request
   const watched = GUARANTEES.filter(
     ({ name }) => !design.checks.some((one) => one.name === name) && missingTypes(name, all).length === 0,
   ).flatMap((one) =>
-    buildChecks({ ...design, checks: [one] }, topology, ledger).map((check) => ({ ...one, run: check.begin(view) })),
+    buildChecks({ ...design, checks: [one] }, topology, ledger).map((check) => ({
+      name: one.name,
+      run: check.begin(view),
+    })),
   );
   return () =>
-    watched.flatMap(({ name, value, harm, run }) => {
-      const { status, components: [subject = name] = [] } = run.finish();
-      const message = `at ${subject}, ${harm}; add the check \`${name}: ${value}\` to see why`;
-      return status === 'violated' ? warning('wrong-result', subject, message) : [];
+    watched.flatMap(({ name, run }) => {
+      const { status, witness, components: [subject = name] = [] } = run.finish();
+      if (status !== 'violated' || witness === undefined) return [];
+      const { sentence, ...evidence } = witness;
+      return diagnostic('wrong-result', subject, sentence, { evidence });
     });
 }

@@ -63,7 +63,10 @@ function accountOf(subject: Located, holders: readonly Component[], sideCallees:
   return { name, ...holding, ...defined({ check }), ...nonEmpty({ debts: debtsTo(subject), handovers, backlog }) };
 }
 
-/** Returns the components that receive work after its request has succeeded, and that neither keep it nor pass it to one that does. */
+/**
+ * Returns the components that receive work after its request has succeeded, and that neither keep it nor pass it to one that
+ * does. A cache may drop anything.
+ */
 function plainSinks({ components, routes }: CheckContext): ReadonlySet<string> {
   const all = [...components.values()];
   const keepers = all.filter(({ type }) => type.holding !== undefined).map(componentName);
@@ -72,7 +75,8 @@ function plainSinks({ components, routes }: CheckContext): ReadonlySet<string> {
   );
   const reachesKeeper = (callee: Component): boolean =>
     routes.endpoints.some((endpoint) => keepers.some((name) => routes.destinationsOf([callee, endpoint]).has(name)));
-  return new Set(deferred.map(({ to }) => to).filter((to) => !reachesKeeper(components.get(to) as Component)));
+  const callees = deferred.map(({ to }) => components.get(to) as Component);
+  return new Set(callees.filter((one) => one.type.isCache !== true && !reachesKeeper(one)).map(({ name }) => name));
 }
 
 export function buildAccounts(topology: Topology): readonly Account[] {

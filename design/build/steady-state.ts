@@ -15,6 +15,7 @@ import { AUTOSCALE } from '../framework/lifecycle-fields.ts';
 import { DRAIN, STARTUP_TIME } from '../framework/lifecycle-fields.ts';
 import { defined, refOf, WARM_UP, type Topology } from '../framework/site.ts';
 import { INSTANCES } from '../framework/standard-fields.ts';
+import { formatParam } from '../language/field-address.ts';
 import { disturbancesOf, recoveryLimitOf } from './disturbances.ts';
 
 /** The time that an instance takes to start by default, which also covers the pauses of a rollout. */
@@ -52,6 +53,15 @@ function peakOf(step: RateStep): Micros {
   if (change?.kind !== 'cycle') return change?.kind === 'ramp' ? endOf(step) : from;
   const { peakAt, period } = change;
   return peakAt - period * Math.floor((peakAt - from) / period);
+}
+
+/** Returns the `until` of the client groups that stop last. */
+export function untilParamsOf({ run }: Design, { components }: Topology): readonly string[] {
+  const stopOf = (one: Component): Micros => one.type.clients?.stopsAt(one, run) ?? 0;
+  const all = [...components.values()];
+  const last = Math.max(...all.map(stopOf));
+  const stated = all.filter((one) => one.type.clients !== undefined && isSet(one, UNTIL) && stopOf(one) === last);
+  return last >= run ? [] : stated.map(({ name }) => formatParam({ part: name }, UNTIL.name));
 }
 
 export function steadyStateOf(design: Design, topology: Topology): SteadyStateOptions {

@@ -4,7 +4,7 @@ import { held, violated, type CheckOutcome } from '../../models/base/end-check.t
 import type { AdjustableLimiterState } from '../../models/limiter/adjustable-limiter.ts';
 import type { Admission } from '../../models/limiter/policy.ts';
 import { appendTo } from '../../sim/base/collections.ts';
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import {
   checkOptions,
   instantText,

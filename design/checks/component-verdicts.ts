@@ -1,5 +1,5 @@
 /** Attributes a verdict to the component that it is about, and marks it as irrelevant if that component took no traffic. */
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import { clientOfRequest } from '../../sim/history/request-ids.ts';
 import { checkOptions, type Check, type NodeRef, type OptionFields, type Verdict } from '../../sim/index.ts';
 import { idempotencyKeyOf, requestOf } from '../observation/received-calls.ts';

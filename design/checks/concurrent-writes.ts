@@ -20,7 +20,7 @@ import {
 import type { Written } from '../../models/dynamo/generic-requests.ts';
 import { knownCell } from '../../models/storage/cell-tables.ts';
 import { valueAt } from '../../sim/base/collections.ts';
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import {
   checkOptions,
   instantText,

@@ -242,6 +242,10 @@ function storeVerdict(
   const [worst] = ['violated', 'undecided', 'held'].flatMap((status) =>
     verdicts.filter((one) => one.status === status),
   );
+  if (worst?.status === 'held' && traffic.writes.length === 0) {
+    const why = `no write reached ${store}, so no read could be stale; check \`reads\` of the clients`;
+    return { ...notEvaluated(name, why), irrelevant: true };
+  }
   return worst ?? notEvaluated(name, `${store} responded to none of ${sent.length} reads`);
 }
 

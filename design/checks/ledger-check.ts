@@ -1,23 +1,20 @@
 /** The checks `writes`, `messages`, `effects` and `payments` of a YAML design. Each reads one account of the ledger. */
-import { undecided } from '../../sim/base/undecided.ts';
+import { undecided } from '../../sim/base/diagnostics/undecided.ts';
 import {
   checkOptions,
-  instantText,
   withPending,
   type Check,
   type NodeRef,
   type OptionFields,
-  type RunView,
   type Verdict,
-  type Witness,
 } from '../../sim/index.ts';
 import type { Account } from '../ledger/account.ts';
 import type { Balance } from '../ledger/run-ledger.ts';
 import { callsTo } from '../ledger/entry.ts';
-import type { Item } from '../ledger/items.ts';
 import type { Reading, RequestLedger } from '../ledger/request-ledger.ts';
+import { duplicateWitness, lossWitness } from '../ledger/witnesses.ts';
 import { notEvaluated, withoutWrites } from './component-verdicts.ts';
-import { ledgerPlot, repeatedAt } from './ledger-plot.ts';
+import { ledgerPlot } from './ledger-plot.ts';
 
 /** The options of `ledgerCheck`. */
 export interface LedgerCheckOptions {
@@ -39,11 +36,6 @@ const OPTIONS: OptionFields<LedgerCheckOptions> = {
   account: 'the name of an account',
   clients: true,
 };
-
-/** The number of lost requests that a witness lists. */
-const SHOWN = 5;
-
-const allowsRepeats = (account: Account): boolean => 'shards' in account || 'queue' in account;
 
 function promiseOf(account: Account): string {
   if ('shards' in account) return 'every acknowledged write is kept until a later one replaces it';
@@ -71,7 +63,7 @@ export function ledgerCheck(options: LedgerCheckOptions): Check {
           const reading = read();
           const balance = reading.balance.where(({ client }) => clients?.some(({ id }) => id === client) ?? true);
           reading.cover(balance);
-          const witness = duplicate(account, balance) ?? loss(account, balance, view);
+          const witness = duplicateWitness(account, balance) ?? lossWitness(account, balance, view);
           if (witness === undefined && isReplaced(account, reading))
             return { ...notEvaluated(name, 'it handled no request, and has a fallback'), irrelevant: true };
           if (witness === undefined) return verdictWithoutLoss(name, account, balance);
@@ -90,72 +82,6 @@ function isReplaced(account: Account, { balance, needHistory }: Reading): boolea
   if (!('alternatives' in account) || balance.acknowledged > 0 || balance.count('unowed') === 0) return false;
   needHistory();
   return balance.items.every(({ entry }) => callsTo(entry, account.nodes).every((one) => one.repliedAt === Infinity));
-}
-
-function duplicate(account: Account, balance: Balance): Witness | undefined {
-  const repeated = allowsRepeats(account) ? [] : balance.items.filter(({ state }) => state === 'repeated');
-  const [first] = repeated;
-  if (first === undefined) return undefined;
-  const { request } = first.entry;
-  const more = repeated.length === 1 ? '' : `; ${repeated.length} requests took effect more than once`;
-  const operations = request === undefined ? [] : [request.id];
-  return {
-    sentence: `request ${first.key} took effect ${first.held?.times} times${more}`,
-    at: repeatedAt(first, account),
-    operations,
-    mandatory: operations,
-    facts: { kind: 'twice', ok: balance.acknowledged, done: balance.count('done'), twice: repeated.length },
-  };
-}
-
-const acceptedAt = ({ accepted, entry }: Item): number => accepted?.at ?? entry.request?.completedAt ?? entry.openedAt;
-
-function loss(account: Account, balance: Balance, view: RunView): Witness | undefined {
-  const { losses, acknowledged } = balance;
-  const lost = (losses[0]?.items ?? []).toSorted((a, b) => acceptedAt(a) - acceptedAt(b));
-  const [first] = lost;
-  if (first === undefined) return undefined;
-  const count = balance.count('lost');
-  const { accepted, failedAt, status, held } = first;
-  const causes = losses.map((one) => (losses.length === 1 ? one.cause : `${one.count} ${one.cause}`)).join(', ');
-  const operations = [...new Set(lost.flatMap((one) => one.entry.request?.id ?? []))].slice(0, SHOWN);
-  const failoverHint = 'shards' in account && account.failoverHint;
-  const silent = silentLoss(first, count, acknowledged);
-  return {
-    sentence: `${count} of ${acknowledged} acknowledged ${account.unit} are lost: ${held?.missing === undefined || losses.length > 1 ? `${causes}. ` : ''}${exampleOf(first)}`,
-    at: silent ? acceptedAt(first) : (failedAt ?? held?.missing?.missingAt ?? view.end),
-    operations: status?.failedJob === undefined ? operations : [...operations.slice(0, 1), status.failedJob.id],
-    ...(accepted && { nodes: [accepted.node] }),
-    facts: { kind: allowsRepeats(account) ? 'lost' : 'missing', acknowledged, lost: count },
-    ...(silent && { lost: { ...silent, ...(failoverHint && { failoverHint }) } }),
-  };
-}
-
-/** A loss is silent if the work was stored and no job failed. Reports date it by the crash or the failover that followed. */
-function silentLoss({ accepted, failedAt, held, entry }: Item, count: number, acknowledged: number): Witness['lost'] {
-  const { request } = entry;
-  const wasStored = held?.missing === undefined || held.missing.missingAt > held.missing.acknowledgedAt;
-  if (!wasStored || failedAt !== undefined || accepted === undefined || request === undefined) return undefined;
-  return { operation: request.id, count, acknowledged, stored: { node: accepted.node, at: accepted.at } };
-}
-
-function exampleOf(item: Item): string {
-  const { key, accepted, held, status, entry } = item;
-  if (held?.missing !== undefined) {
-    const { caller, value, node, acknowledgedAt, missingAt } = held.missing;
-    return (
-      `${caller} wrote ${JSON.stringify(value)} to ${held.missing.key}, acknowledged by ${node} at ${instantText(acknowledgedAt)}, ` +
-      (missingAt <= acknowledgedAt ? 'but an older value won' : `and at ${instantText(missingAt)} it is missing`)
-    );
-  }
-  const { request } = entry;
-  const start =
-    request?.outcome === 'ok'
-      ? `succeeded at ${instantText(request.completedAt)}`
-      : `${accepted?.node} accepted at ${instantText(acceptedAt(item))}`;
-  const job = status?.failedJob;
-  const end = job === undefined ? '' : `; its last job failed at ${instantText(job.completedAt)} (${job.error})`;
-  return `The first is request ${key}, which ${start}${end}`;
 }
 
 function summaryOf(account: Account, balance: Balance): string {

@@ -8,7 +8,7 @@ import { UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { partitionPoint } from '../../sim/base/binary-search.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import {
   checkOptions,

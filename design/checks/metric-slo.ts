@@ -1,5 +1,5 @@
 /** A limit on any metric of a run, measured as a capacity search measures it. */
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import {
   durationText,
   isWithin,

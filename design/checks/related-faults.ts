@@ -21,6 +21,7 @@ export const forFaultsOn = (nodes: readonly NodeRef[], check: Check): Check => (
     const rules = view.steadyState;
     const steadyState: RunView['steadyState'] = rules && {
       judge: (verdict, evidence) => rules.judge(verdict, evidence, span().faults),
+      lasting: rules.lasting.bind(rules),
       judgeMetric: rules.judgeMetric.bind(rules),
     };
     return check.begin(

@@ -2,7 +2,7 @@
 import { withPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { DYNAMO_OPTIONS, type DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
-import { undecided, unevaluated } from '../../sim/base/undecided.ts';
+import { undecided, unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import {
   Contacts,
   excusedPermanently,

@@ -39,7 +39,14 @@ import { CALL_READ_FROM, isProxy } from '../framework/replication.ts';
 import { CAPACITY, CLOCK, clockOptionOf, CORES, cpuOf, instancesField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, defined, refOf, refsOf, type Site } from '../framework/site.ts';
-import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import {
+  harmless,
+  noEffectIf,
+  pathTo,
+  problemIf,
+  type Inconsistency,
+  type Validation,
+} from '../framework/validation.ts';
 import type { TableHolding } from '../ledger/account.ts';
 import { withUnflushed } from '../observation/state-readers.ts';
 
@@ -227,10 +234,12 @@ const cacheTtl = (component: Component): Micros => valueOf(component, TTL) ?? In
 const readThroughProblems = (cache: Component, design: Validation): readonly Inconsistency[] => [
   ...unsupported(cache, [HIT_RATE, WORKING_SET], 'a cache that calls its store hits only the keys that it holds'),
   ...ringWarnings(cache, design),
-  ...noEffectIf(
-    isSet(cache, LEASES),
-    pathTo(cache, LEASES),
-    'a cache that calls its store always discards a load that a write overlaps; remove it',
+  ...harmless(
+    noEffectIf(
+      isSet(cache, LEASES),
+      pathTo(cache, LEASES),
+      'a cache that calls its store always discards a load that a write overlaps; remove it',
+    ),
   ),
   ...noEffectIf(
     isSet(cache, LOCK_TIMEOUT),

@@ -13,7 +13,7 @@ const TIMEOUT = timeoutField('The maximum time to wait for each request to the p
 
 export const CARD_LEDGER: ComponentType = {
   ...term('card ledger'),
-  description: 'Takes a card payment for each request through one card provider, and posts it to a ledger.',
+  description: 'Takes a card payment for each idempotency key through one card provider, and posts it to a ledger.',
   fields: [TIMEOUT],
   calls: { count: 'exactly one', only: ['card provider'], options: [] },
   hasEffects: true,

@@ -7,7 +7,7 @@ import { CORES, cpuOf, SERVICE_TIME } from '../framework/standard-fields.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { effectHolding } from '../framework/holdings.ts';
-import { deduplicates, deduplicationField, EFFECT_CHECKS, withDeduplication } from '../framework/optimism.ts';
+import { deduplicationField, withDeduplication } from '../framework/deduplication.ts';
 import { asNode, refOf } from '../framework/site.ts';
 
 const DEDUPLICATION = deduplicationField(
@@ -24,7 +24,6 @@ export const COURIER: ComponentType = {
       use({ courierDeliveries }).courierDeliveries(refOf(subject, component.name)),
     ),
   checks: { effects: IN_LEDGER },
-  optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
   ignoresClocks: ['monotonic'],
   build: (component, site) =>
     asNode({

@@ -19,7 +19,8 @@ const SEQUENCE_NUMBERS = field(
 
 export const EVENT_STORE: ComponentType = {
   ...term('event store'),
-  description: 'An append-only store for event sourcing. It records each request as an event of the type `asked`.',
+  description:
+    'An append-only store for event sourcing. It records each request as an event of the type `asked`, once for each idempotency key.',
   fields: [SEQUENCE_NUMBERS],
   buffers: true,
   forward: ({ name }, routes) => subscribersOf(routes, name, REQUEST_EVENT),

@@ -27,7 +27,7 @@ import {
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
-import { retryHandlingOf, STORE_DEDUPLICATION, storeOptimism, withDeduplication } from '../framework/optimism.ts';
+import { retryHandlingOf, STORE_DEDUPLICATION, withDeduplication } from '../framework/deduplication.ts';
 import { asNode, defined, type Site, type Topology } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
@@ -98,7 +98,6 @@ export const KV_STORE: ComponentType = {
   isolatesUpdates: () => false,
   actions: [failOver],
   holding,
-  optimism: storeOptimism,
   checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), locks, ...REPLICA_CHECKS },
   validate: (component, design) => [
     ...replicationProblems(component, design),

@@ -28,7 +28,14 @@ import { COST, INSTANCES, MTBF, timeoutField } from '../framework/standard-field
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
 import { finalCodesOf, retriesFailures, retryOnField } from '../framework/optimism.ts';
 import { asNode, componentName, defined, refsOf, type Site } from '../framework/site.ts';
-import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import {
+  harmless,
+  noEffectIf,
+  pathTo,
+  problemIf,
+  type Inconsistency,
+  type Validation,
+} from '../framework/validation.ts';
 
 const TIMEOUT = timeoutField('The maximum time to wait for each backend.', '1s');
 const CONNECT_TIMEOUT = field(
@@ -206,11 +213,13 @@ function outlierWarnings(component: Component, design: Validation): readonly Inc
     backends > 0 && 1 / backends > valueOf({ values }, MAX_EJECTED) && !valueOf({ values }, ALWAYS_EJECT_ONE);
   const message = `no backend is ever ejected, because 1 of ${backends} exceeds \`max ejected\`; raise it, or set \`always eject one: yes\``;
   return [
-    ...(ejectsNone ? [{ path, message, isWarning: true as const }] : []),
-    ...noEffectIf(
-      givenValue({ values }, SUCCESS_RATE) === true && backends < 5,
-      `${path}.${SUCCESS_RATE.key}`,
-      'success rates are compared only among five or more backends; add instances',
+    ...(ejectsNone ? harmless([{ path, message, isWarning: true }]) : []),
+    ...harmless(
+      noEffectIf(
+        givenValue({ values }, SUCCESS_RATE) === true && backends < 5,
+        `${path}.${SUCCESS_RATE.key}`,
+        'success rates are compared only among five or more backends; add instances',
+      ),
     ),
     ...noEffectIf(
       isSet({ values }, ENDS_EJECTION) && design.valuesOf(component, HEALTH_CHECK).length === 0,

@@ -6,7 +6,14 @@ import { requestCalls } from '../../models/server/request-calls.ts';
 import { keyOrder } from '../checks/key-order.ts';
 import { actionsOn, NEW_SCALE, SCALE } from '../framework/actions.ts';
 import { downstreamCalls } from '../framework/calls.ts';
-import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import {
+  harmless,
+  noEffectIf,
+  pathTo,
+  problemIf,
+  type Inconsistency,
+  type Validation,
+} from '../framework/validation.ts';
 import { processorOutputs } from '../observation/state-readers.ts';
 import { field, givenValue, isSet, valueOf } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
@@ -174,17 +181,19 @@ function validate(processor: Component, design: Validation): readonly Inconsiste
       path,
       'a message is retried without a limit; set `max attempts`',
     ),
-    ...noEffectIf(
-      isSet(processor, MAX_ATTEMPTS) && !isSet(processor, POISON) && processor.calls.length === 0,
-      pathTo(processor, MAX_ATTEMPTS),
-      'no message can fail; set `poison messages` or `calls`',
+    ...harmless(
+      noEffectIf(
+        isSet(processor, MAX_ATTEMPTS) && !isSet(processor, POISON) && processor.calls.length === 0,
+        pathTo(processor, MAX_ATTEMPTS),
+        'no message can fail; set `poison messages` or `calls`',
+      ),
     ),
     ...noEffectIf(
       isSet(processor, AUTO_COMMIT) && commitOf(processor) !== 'auto',
       pathTo(processor, AUTO_COMMIT),
       'each batch is committed; set `commit: auto`',
     ),
-    ...idleMembers(processor, design),
+    ...harmless(idleMembers(processor, design)),
   ];
 }
 

@@ -58,7 +58,8 @@ const publishersOf = (service: Component, topology: Pick<Topology, 'components'>
 
 export const OUTBOX_SERVICE: ComponentType = {
   ...term('outbox service'),
-  description: 'A service that commits each request to a SQL database and publishes an event about it to a queue.',
+  description:
+    'A service that commits each request to a SQL database, once for each idempotency key, and publishes an event about it to a queue.',
   fields: [INSTANCES, PUBLISH, TIMEOUT, SERVICE_TIME, CORES],
   calls: { only: ['sql database', 'queue'], options: [] },
   buffers: true,

@@ -6,7 +6,14 @@ import { logBroker, type LogBrokerOptions } from '../../models/log/log-broker.ts
 import { logController } from '../../models/log/log-controller.ts';
 import { logPublisher } from '../../models/log/log-publisher.ts';
 import { transactionCoordinator } from '../../models/log/transaction-coordinator.ts';
-import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import {
+  harmless,
+  noEffectIf,
+  pathTo,
+  problemIf,
+  type Inconsistency,
+  type Validation,
+} from '../framework/validation.ts';
 import { loggedMessages } from '../observation/state-readers.ts';
 import { givenValue, isSet, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
@@ -15,7 +22,7 @@ import type { Component, ComponentType } from '../framework/component-type.ts';
 import { hostedBy } from '../framework/hosting.ts';
 import { locationOf, regionsOf } from '../framework/placement.ts';
 import { consumedBy } from '../framework/routes.ts';
-import { deduplicates, EFFECT_CHECKS, retryHandlingOf, withDeduplication } from '../framework/optimism.ts';
+import { retryHandlingOf, withDeduplication } from '../framework/deduplication.ts';
 import { asNode, defined, refOf, refsOf, type Site } from '../framework/site.ts';
 import {
   ACKS,
@@ -102,7 +109,7 @@ function validate(log: Component, { components }: Validation): readonly Inconsis
       `${brokerCount(log)} is too few for ${replicas} replicas; add brokers, or lower \`replication factor\``,
     ),
     ...(isSet(log, MIN_IN_SYNC) && acks !== 'all'
-      ? [{ path: pathTo(log, MIN_IN_SYNC), message: unprotected, isWarning: true } as const]
+      ? [{ path: pathTo(log, MIN_IN_SYNC), message: unprotected, isWarning: true, isHarmless: true } as const]
       : []),
     ...problemIf(
       isSet(log, REQUEST_TIMEOUT) && valueOf(log, REQUEST_TIMEOUT) >= valueOf(log, DELIVERY_TIMEOUT),
@@ -110,7 +117,9 @@ function validate(log: Component, { components }: Validation): readonly Inconsis
       'the producer would give up before it looks for another leader; lower it, or raise `delivery timeout`',
     ),
     ...[DELIVERY_TIMEOUT, PRODUCER_RETRIES].flatMap((one) =>
-      noEffectIf(isSet(log, one) && acks === 'none', pathTo(log, one), 'the producer sees no failure; raise `acks`'),
+      harmless(
+        noEffectIf(isSet(log, one) && acks === 'none', pathTo(log, one), 'the producer sees no failure; raise `acks`'),
+      ),
     ),
     ...noEffectIf(
       isSet(log, TRANSACTION_TIMEOUT) &&
@@ -119,10 +128,12 @@ function validate(log: Component, { components }: Validation): readonly Inconsis
       'no consumer uses transactions; set `commit: transactional` on one',
     ),
     ...[REPLICA_LAG, UNCLEAN_ELECTION].flatMap((one) =>
-      noEffectIf(
-        isSet(log, one) && replicas === 1,
-        pathTo(log, one),
-        'a partition has no follower; raise `replication factor`',
+      harmless(
+        noEffectIf(
+          isSet(log, one) && replicas === 1,
+          pathTo(log, one),
+          'a partition has no follower; raise `replication factor`',
+        ),
       ),
     ),
   ];
@@ -172,7 +183,6 @@ export const PARTITIONED_LOG: ComponentType = {
       isOptIn: (subject) => holdsOnlyDeadLetters(subject.component, subject),
     },
   },
-  optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
   defaultTimeout: (log) =>
     valueOf(log, DELIVERY_TIMEOUT) > KAFKA_REQUEST_TIMEOUT
       ? clientTimeout(REQUEST_TIMEOUT, [`${log.name}.brokers`], KAFKA_REQUEST_TIMEOUT)

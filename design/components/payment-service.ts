@@ -8,7 +8,6 @@ import { serviceTimeField } from '../framework/standard-fields.ts';
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { effectHolding } from '../framework/holdings.ts';
-import { deduplicates, EFFECT_CHECKS } from '../framework/optimism.ts';
 import { asNode, refOf } from '../framework/site.ts';
 
 const CHARGE_TIME = serviceTimeField('The time that one charge takes.');
@@ -16,7 +15,7 @@ const IDEMPOTENCY_KEYS = field(
   'idempotency keys',
   oneOf('durable', 'ignored'),
   'Whether the service stores idempotency keys. If it ignores them, a retry is charged again.',
-  { default: 'durable', key: 'keys' },
+  { default: 'ignored', key: 'keys' },
 );
 
 /** A payment provider processes many charges in parallel. */
@@ -32,7 +31,6 @@ export const PAYMENT_SERVICE: ComponentType = {
       perRequest: true,
     }),
   checks: { payments: IN_LEDGER },
-  optimism: () => deduplicates(IDEMPOTENCY_KEYS, EFFECT_CHECKS, 'ignored'),
   ignoresClocks: ['wall', 'monotonic'],
   build: (component, site) =>
     asNode({

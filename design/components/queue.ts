@@ -14,7 +14,7 @@ import { IN_LEDGER, ownWrites, type CheckContext, type ComponentCheck } from '..
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { DEAD_LETTER_QUEUE, deadLetterQueueOf } from '../framework/dead-letters.ts';
 import { consumedBy } from '../framework/routes.ts';
-import { deduplicates, deduplicationField, EFFECT_CHECKS } from '../framework/optimism.ts';
+import { deduplicationField } from '../framework/deduplication.ts';
 import type { Preset } from '../framework/preset.ts';
 import { asNode, defined, refOf, refsOf, type Topology } from '../framework/site.ts';
 import { pathTo, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
@@ -75,12 +75,12 @@ export const SQS: Preset = {
     { field: VISIBILITY_TIMEOUT, text: '30s', setting: 'VisibilityTimeout' },
     { field: MAX_ATTEMPTS, text: 'unlimited', setting: 'RedrivePolicy', unless: DEAD_LETTER_QUEUE },
     { field: MAX_ATTEMPTS, text: '10', setting: 'maxReceiveCount', when: DEAD_LETTER_QUEUE },
-    { field: DEDUPLICATION, text: 'no', setting: 'FifoQueue', unless: ORDERED },
+    { field: DEDUPLICATION, text: 'yes', setting: 'FifoQueue', when: ORDERED },
   ],
   differences: [
     'The queue is one node, and its messages never expire.',
     'It never repeats or reorders a message by itself.',
-    'A FIFO queue accepts more than 300 single sends per second, and deduplicates for longer than 5 minutes. A run that depends on either gets a warning.',
+    'A FIFO queue accepts more than 300 single sends per second, and deduplicates for longer than 5 minutes. A run that depends on either is undecided.',
   ],
 };
 
@@ -184,7 +184,6 @@ export const QUEUE: ComponentType = {
   handover: ({ name }, context) => ({ by: 'jobs', from: [refOf(context, name)] }),
   holding: (subject) => ({ unit: 'messages', queue: backlogOf(subject.component, subject) }),
   checks: { messages: IN_LEDGER, 'queue delay': delay, 'completion time': completion, 'message order': order },
-  optimism: () => deduplicates(DEDUPLICATION, EFFECT_CHECKS),
   backlog: backlogOf,
   validate: (queue, design) => [
     ...validate(queue, design),

@@ -7,6 +7,7 @@ import { term } from '../core/terms.ts';
 import { period } from '../core/value-types.ts';
 import { IN_LEDGER, linearizabilityCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
+import { retryHandlingOf, STORE_DEDUPLICATION, withDeduplication } from '../framework/deduplication.ts';
 import { tableHolding } from '../framework/holdings.ts';
 import type { Preset } from '../framework/preset.ts';
 import { leaderChecks } from '../framework/replica-checks.ts';
@@ -67,7 +68,6 @@ const ETCD: Preset = {
   ],
   differences: [
     'Without a leader, a request fails within 1 s. etcd holds it for up to 7 s.',
-    'A retried write is applied once.',
     'There are no leases, watches, snapshots or changes of members.',
   ],
 };
@@ -93,7 +93,17 @@ export const RAFT_STORE: ComponentType = {
   ...term('raft store', { key: 'consensus kv store', synonyms: ['raft', 'etcd'] }),
   description:
     'A linearizable key-value store on Raft, like etcd. Its nodes elect a leader and forward requests to it, and a minority serves nothing.',
-  fields: [MEMBERS, SHARDS, SHARDING, ELECTION_TIMEOUT, HEARTBEAT, REQUEST_TIMEOUT, OPERATION_TIME, CORES],
+  fields: [
+    MEMBERS,
+    SHARDS,
+    SHARDING,
+    ELECTION_TIMEOUT,
+    HEARTBEAT,
+    REQUEST_TIMEOUT,
+    OPERATION_TIME,
+    CORES,
+    STORE_DEDUPLICATION,
+  ],
   presets: [ETCD],
   storesValues: true,
   isolatesUpdates: () => false,
@@ -107,22 +117,20 @@ export const RAFT_STORE: ComponentType = {
   ],
   validate,
   holding: (subject) => ({ ...tableHolding(subject, subject.use({ raftLog }).raftLog), log: true }),
-  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(), ...leaderChecks('raft') },
+  checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), ...leaderChecks('raft') },
   build(store, site) {
     const electionTimeout = valueOf(store, ELECTION_TIMEOUT) ?? roundTripOf(store, site) + USUAL_TIMEOUT;
     // A design describes a cluster that is running when the clients start.
     const startsLate = 2 * (electionTimeout + roundTripOf(store, site)) >= WARM_UP;
-    return asNode({
-      ...cpuOf(store),
-      actor: site.use({ raft }).raft({
-        nodes: refsOf(site, store.name),
-        electionTimeout,
-        heartbeat: heartbeatOf(store),
-        ...(startsLate && { firstCandidate: refOf(site, store.name).id }),
-        // The ledger reads the whole log.
-        snapshotEvery: Infinity,
-        ...defined({ serviceTime: valueOf(store, OPERATION_TIME), maxWait: givenValue(store, REQUEST_TIMEOUT) }),
-      }),
+    const member = site.use({ raft }).raft({
+      nodes: refsOf(site, store.name),
+      electionTimeout,
+      heartbeat: heartbeatOf(store),
+      ...(startsLate && { firstCandidate: refOf(site, store.name).id }),
+      // The ledger reads the whole log.
+      snapshotEvery: Infinity,
+      ...defined({ serviceTime: valueOf(store, OPERATION_TIME), maxWait: givenValue(store, REQUEST_TIMEOUT) }),
     });
+    return asNode({ ...cpuOf(store), actor: withDeduplication(member, store, site) });
   },
 };

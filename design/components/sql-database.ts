@@ -30,7 +30,7 @@ import {
   REQUEST_TIMEOUT,
   SEMI_SYNC_TIMEOUT,
 } from '../framework/replication.ts';
-import { retryHandlingOf, STORE_DEDUPLICATION, storeOptimism, withDeduplication } from '../framework/optimism.ts';
+import { retryHandlingOf, STORE_DEDUPLICATION, withDeduplication } from '../framework/deduplication.ts';
 import type { Preset } from '../framework/preset.ts';
 import { asNode, defined } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
@@ -195,7 +195,6 @@ export const SQL_DATABASE: ComponentType = {
   actions: [failOver],
   holding: (subject) => tableHolding(subject, subject.use({ storedRows }).storedRows),
   checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), ...REPLICA_CHECKS },
-  optimism: storeOptimism,
   derive: withProductMode,
   validate: (component, design) => [...replicationProblems(component, design), ...modeWarnings(component)],
   build(component, site) {

@@ -37,7 +37,7 @@ function keepersOf(subject: Located): readonly NodeRef[] {
 export const STREAM: ComponentType = {
   ...term('stream', { synonyms: ['event stream'] }),
   description:
-    'The source of a stream processing job. Each request becomes an event, with its arrival time as the event time. It ignores reads.',
+    'The source of a stream processing job. Each idempotency key becomes one event, with its arrival time as the event time. It ignores reads.',
   fields: [CHECKPOINT_INTERVAL, IDLE_TIMEOUT],
   buffers: true,
   holding: (subject) => ({

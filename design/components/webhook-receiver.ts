@@ -8,7 +8,6 @@ import { CORES, cpuOf, serviceTimeField } from '../framework/standard-fields.ts'
 import { IN_LEDGER } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { effectHolding } from '../framework/holdings.ts';
-import { deduplicates, EFFECT_CHECKS } from '../framework/optimism.ts';
 import { asNode, refOf } from '../framework/site.ts';
 
 const ACK = field(
@@ -22,7 +21,7 @@ const INBOX = field(
   yesOrNo,
   'Whether the receiver deduplicates events, so that a redelivery has no second effect.',
   {
-    default: 'yes',
+    default: 'no',
     synonyms: ['idempotent'],
   },
 );
@@ -39,7 +38,6 @@ export const WEBHOOK_RECEIVER: ComponentType = {
     ),
   checks: { effects: IN_LEDGER },
   backlog: ({ name }, context) => ({ kind: 'endpoint', node: refOf(context, name) }),
-  optimism: () => deduplicates(INBOX, EFFECT_CHECKS),
   ignoresClocks: ['monotonic'],
   build: (component, site) =>
     asNode({

@@ -32,7 +32,14 @@ import {
   type AnyNodeOptions,
   type Site,
 } from '../framework/site.ts';
-import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import {
+  harmless,
+  noEffectIf,
+  pathTo,
+  problemIf,
+  type Inconsistency,
+  type Validation,
+} from '../framework/validation.ts';
 import {
   isScaled,
   scaleWorkers,
@@ -120,6 +127,13 @@ const GRACE_PERIOD = field(
 /** Whether an instance can be stopped on purpose. Only then does a grace period matter; a fault gives none. */
 const isEverStopped = (workers: Component, all: Iterable<Component>): boolean =>
   isScaled(workers) || releaseOf(workers, all) !== undefined;
+
+const unusedLifecycle = (one: Field, workers: Component, design: Validation): readonly Inconsistency[] =>
+  noEffectIf(
+    isSet(workers, one) && !isEverStopped(workers, design.components.values()),
+    pathTo(workers, one),
+    'no instance is started or stopped; set `autoscale`, or add a `scale` action or a release',
+  );
 
 /** Kubernetes kills a pod after 30 s. */
 const FINISHES_JOBS: Optimism = {
@@ -218,13 +232,8 @@ export const WORKERS: ComponentType = {
     ...scalingProblems(component, design),
     ...releaseProblems(component, [], design),
     ...surgeProblems(component, design),
-    ...[STARTUP_TIME, GRACE_PERIOD].flatMap((one) =>
-      noEffectIf(
-        isSet(component, one) && !isEverStopped(component, design.components.values()),
-        pathTo(component, one),
-        'no instance is started or stopped; set `autoscale`, or add a `scale` action or a release',
-      ),
-    ),
+    ...unusedLifecycle(STARTUP_TIME, component, design),
+    ...harmless(unusedLifecycle(GRACE_PERIOD, component, design)),
   ],
   optimism: (component, all) => (isEverStopped(component, all) ? FINISHES_JOBS : undefined),
   callTimeout: (component, { type }) =>

@@ -23,6 +23,8 @@ export interface Design {
   readonly checks: readonly CheckDesign[];
   /** The names of the checks that are expected to be violated. */
   readonly broken: readonly string[];
+  /** The reason for each diagnostic that is `intended`, by its key. Absent if the file has none. */
+  readonly intended?: Readonly<Record<string, string>>;
   /** The network latencies that the file sets. */
   readonly network: Values;
   /** The `limits` on the faults that a search generates. Absent if the file has none. */

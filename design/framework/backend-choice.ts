@@ -24,7 +24,7 @@ import { sourcesOf } from './priorities.ts';
 import { groupSize } from './replication.ts';
 import { hasLocalSessions } from './server-fields.ts';
 import { refsOf, type Site } from './site.ts';
-import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
+import { harmless, noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
 
 export const POLICY = field(
   'policy',
@@ -149,10 +149,12 @@ export function choiceProblems(balancer: Component, design: Validation): readonl
           `no backend is left for the requests to "${empty?.[0]}"; give one callee a weight above 0`,
         ),
         ...problemIf(missing !== undefined, pathTo(balancer, WEIGHTS), `"${missing}" has no weight; list every callee`),
-        ...noEffectIf(
-          callees.length === 1,
-          pathTo(balancer, WEIGHTS),
-          'there is only one callee; give unequal instances their own components',
+        ...harmless(
+          noEffectIf(
+            callees.length === 1,
+            pathTo(balancer, WEIGHTS),
+            'there is only one callee; give unequal instances their own components',
+          ),
         ),
       ];
     }),

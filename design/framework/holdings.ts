@@ -13,7 +13,7 @@ import {
   type Located,
 } from './component-checks.ts';
 import type { Component } from './component-type.ts';
-import { retryHandlingOf } from './optimism.ts';
+import { retryHandlingOf } from './deduplication.ts';
 import { REPLICAS } from './replication.ts';
 import { consumedBy } from './routes.ts';
 import { defined, refsOf } from './site.ts';

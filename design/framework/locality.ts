@@ -61,5 +61,5 @@ export function localityWarnings(
   if (preference === undefined) return [];
   if (locationsOf(caller).some((from) => new Set(distancesTo(callees, preference, from)).size > 1)) return [];
   const message = `all instances are equally near to "${caller.name}", so none is preferred; place some in the ${preference} and some elsewhere`;
-  return [{ path, message, isWarning: true }];
+  return [{ path, message, isWarning: true, isHarmless: true }];
 }

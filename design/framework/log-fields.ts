@@ -8,7 +8,7 @@ import { FOREVER, forever, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, duration, oneOf, period, yesOrNo } from '../core/value-types.ts';
 import type { Component } from './component-type.ts';
-import { deduplicationField } from './optimism.ts';
+import { deduplicationField } from './deduplication.ts';
 import type { Preset } from './preset.ts';
 
 /** Heartbeats and fetches follow from the timers, so shorter ones would flood a run. */
@@ -190,7 +190,6 @@ export const KAFKA: Preset = {
   values: [
     { field: ACKS, text: 'all', setting: 'acks' },
     { field: MIN_IN_SYNC, text: '1', setting: 'min.insync.replicas' },
-    { field: DEDUPLICATION, text: 'no', setting: 'none' },
     { field: BROKER_SESSION, text: '9s', setting: 'broker.session.timeout.ms' },
     { field: REPLICA_LAG, text: '30s', setting: 'replica.lag.time.max.ms' },
     { field: FLUSH_INTERVAL, text: '30s', setting: 'vm.dirty_expire_centisecs' },

@@ -189,7 +189,7 @@ export function sheddingWarnings(component: Component, { components }: Validatio
   if (!isMixed || prioritiesAt(component, components).size < 2) return [];
   const message =
     '`codel` drops requests of all priorities alike; use `load shedding: yes` to protect the important ones';
-  return [{ path: pathTo(component, LOAD_SHEDDING), message, isWarning: true }];
+  return [{ path: pathTo(component, LOAD_SHEDDING), message, isWarning: true, isHarmless: true }];
 }
 
 export function priorityUseOf(component: Component): PriorityUse | undefined {

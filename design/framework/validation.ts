@@ -11,8 +11,10 @@ export interface Inconsistency {
   /** The path of stored keys, such as `parts.api.copies`. */
   readonly path: string;
   readonly message: string;
-  /** The design can run, but the entry has no effect. */
+  /** The design can run, but the entry does not do what it says, so a run is undecided. */
   readonly isWarning?: true;
+  /** The run already does what the entry says, or the real product would ignore it too. Only an editor shows such a warning. */
+  readonly isHarmless?: true;
   /** The code of a warning, if it is not `ineffective-setting`. */
   readonly code?: string;
 }
@@ -64,6 +66,9 @@ export const problemIf = (isWrong: boolean, path: string, message: string): read
 /** Warns that the entry at `path` has no effect. `reason` completes "has no effect, because", and ends with a suggestion. */
 export const noEffectIf = (isIgnored: boolean, path: string, reason: string): readonly Inconsistency[] =>
   isIgnored ? [{ path, message: `has no effect, because ${reason}`, isWarning: true }] : [];
+
+export const harmless = (warnings: readonly Inconsistency[]): readonly Inconsistency[] =>
+  warnings.map((one) => ({ ...one, isHarmless: true }));
 
 export const isError = ({ isWarning }: Inconsistency): boolean => isWarning !== true;
 

@@ -243,6 +243,10 @@ export function withParams(design: Design, params: Values): Design {
   };
 }
 
+/** Returns the paths of the entries that these parameters set. */
+export const pathsOfParams = (design: Design, params: Values): readonly string[] =>
+  settingsOf(design, params).map(({ address }) => pathOf(address));
+
 /** Returns the warnings about entries and parameters that have two readings. */
 export function ambiguousEntries(design: Design, params: Values): readonly Inconsistency[] {
   const given = settingsOf(design, params).map(

@@ -62,6 +62,10 @@ export const EXPECT = section(
   'expect',
   'The checks that fail in the design as written, as in `{ violated: [latency] }`. Without it, every check must hold.',
 );
+export const INTENDED = section(
+  'intended',
+  "The violations, gaps and warnings that are intended, each with its reason, as in `{ 'lost-work db': 'Drafts may be lost' }`. A finding prints its key.",
+);
 export const NETWORK = section('network', 'The network latencies.');
 export const SEARCH_LIMITS = section('limits', 'Limits on the faults that a search generates.');
 export const USES = section(
@@ -80,6 +84,7 @@ export const SECTIONS: readonly Section[] = [
   ACTIONS,
   CHECKS,
   EXPECT,
+  INTENDED,
   NETWORK,
   SEARCH_LIMITS,
   USES,

@@ -101,7 +101,7 @@ export type Holding = (TableHolding | EffectHolding | QueueHolding) & {
 export type Account = Holding & {
   readonly name: string;
   /**
-   * The YAML check that covers it, which a warning suggests.
+   * The YAML check that covers it.
    * @defaultValue None.
    */
   readonly check?: string;

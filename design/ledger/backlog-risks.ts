@@ -1,7 +1,8 @@
 /** Decides whether "still on its way" is an excuse. It is one only if something will process the work and the backlog is not growing. */
 import type { QueueState } from '../../models/queue/queue-state.ts';
 import { sum, valueAt } from '../../sim/base/collections.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { overloadText } from '../../sim/check/steady-state/backlog-growth.ts';
 import {
   backlogGrowth,
@@ -69,13 +70,13 @@ export class BacklogRisks {
   about(source: BacklogSource, pending: readonly WorkStatus[], done: number): Warning | undefined {
     const { name, consumers } = partiesOf(source);
     if (consumers?.length === 0)
-      return warning('stuck-work', name, `nothing consumes ${name}; add workers`, 'no-consumer');
+      return diagnostic('stuck-work', name, `nothing consumes ${name}; add workers`, { cause: 'no-consumer' });
     if (consumers?.every((node) => this.view.node(node).status !== 'up') === true)
-      return warning(
+      return diagnostic(
         'stuck-work',
         name,
         `${source.kind === 'queue' ? `every consumer of ${name}` : name} is down at the end of the run`,
-        'consumers-down',
+        { cause: 'consumers-down' },
       );
     if (source.kind === 'processor')
       return stuckPartition(source, this.view, this.entries) ?? this.growth(source, done);
@@ -88,12 +89,9 @@ export class BacklogRisks {
     const recent = this.finishedJobs(source).slice(-LEAST_STALLED);
     const areFailing = recent.length === LEAST_STALLED && recent.every(({ outcome }) => outcome !== 'ok');
     return areFailing
-      ? warning(
-          'stuck-work',
-          source.node.id,
-          `every job from ${source.node.id} fails at the end of the run`,
-          'failing-jobs',
-        )
+      ? diagnostic('stuck-work', source.node.id, `every job from ${source.node.id} fails at the end of the run`, {
+          cause: 'failing-jobs',
+        })
       : undefined;
   }
 
@@ -106,7 +104,9 @@ export class BacklogRisks {
     const size = this.sizeOf(source) ?? 0;
     if (end - last.at > LONGEST_PAUSE + end / SAMPLES)
       return size >= Math.max(last.size, LEAST_STALLED) && (done === 0 || this.isStalled(source))
-        ? warning('stuck-work', name, `the backlog of ${name} has not shrunk since the load ended`, 'stalled')
+        ? diagnostic('stuck-work', name, `the backlog of ${name} has not shrunk since the load ended`, {
+            cause: 'stalled',
+          })
         : undefined;
     if (backlogGrowth(samples) === undefined) return undefined;
     // The consumers have had work ever since the backlog was smallest.
@@ -120,7 +120,7 @@ export class BacklogRisks {
     const slowBatches = source.kind === 'processor' ? pollIntervalAdvice(source, this.view) : undefined;
     const cause = slowBatches ?? (repeats >= growth ? 'repeated jobs account for the difference' : advice);
     const rates = overloadText(rateOf(arrived), rateOf(arrived - growth), cause);
-    return warning('overload', name, `the backlog of ${name} grows: ${rates}`);
+    return diagnostic('overload', name, `the backlog of ${name} grows: ${rates}`);
   }
 
   private arrivalsAt(source: BacklogSource, size: number): number {
@@ -165,11 +165,11 @@ export class BacklogRisks {
     if (sum(risks) < TOLERATED_RISK) return undefined;
     const time = this.view.end + maxAttempts * visibilityTimeout;
     const advice = time < s(86_400) ? `; run for at least ${wholeSeconds(time)} to see whether it drops them` : '';
-    return warning(
+    return diagnostic(
       'stuck-work',
       node.id,
       `${failed.length} messages of ${node.id} have failed and may keep failing${advice}`,
-      'failing-jobs',
+      { cause: 'failing-jobs' },
     );
   }
 

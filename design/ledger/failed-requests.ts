@@ -1,11 +1,11 @@
 /** Warns about what a request has left behind although its client saw an error. The ledger's table has only acknowledged requests. */
 import { appendTo, valueAt } from '../../sim/base/collections.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { Operation, RunView } from '../../sim/index.ts';
 import { hasOutsideEffects, isCalledDirectly, type Account } from './account.ts';
 import { hasFailed, overlapsFault, type Entry } from './entry.ts';
 import { debtOnSuccess, type Item } from './items.ts';
-import type { AccountBalance } from './warnings.ts';
+import type { AccountBalance } from './default-checks.ts';
 
 const NO_RESPONSE: readonly unknown[] = ['timeout', 'reset'];
 

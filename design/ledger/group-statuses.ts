@@ -3,7 +3,8 @@ import { recordsIn } from '../../models/log/log-inspection.ts';
 import { OUT_OF_ATTEMPTS } from '../../models/log/processor-threads.ts';
 import { sentKeyOf } from '../../models/storage/without-deduplication.ts';
 import { sum } from '../../sim/base/collections.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { NodeRef, RunView } from '../../sim/index.ts';
 import { cursorsIn, idsIn, waitingIn, type ProcessorBacklog } from './backlog.ts';
@@ -93,15 +94,17 @@ export function stuckPartition(
   const { group, input } = source;
   const advice = pollIntervalAdvice(source, view);
   if (advice !== undefined && repeatsBatch(source, view, entries))
-    return warning('stuck-work', group, `${group} repeats a batch without committing it: ${advice}`, 'poll-interval');
+    return diagnostic('stuck-work', group, `${group} repeats a batch without committing it: ${advice}`, {
+      cause: 'poll-interval',
+    });
   for (const partition of input)
     for (const { blockedBy } of cursorsIn(partition, source, view)) {
       if (blockedBy === undefined) continue;
       const message = `the poison message ${blockedBy} blocks ${partition}; set \`max attempts\` on ${group}`;
-      return warning('stuck-work', group, message, 'failing-jobs');
+      return diagnostic('stuck-work', group, message, { cause: 'failing-jobs' });
     }
   const [unowned] = unownedIn(source, view);
   if (unowned === undefined) return undefined;
   const message = `no member of ${group} reads ${unowned} at the end of the run; a rebalance can take its whole \`session timeout\`, so lengthen the run`;
-  return warning('stuck-work', group, message, 'stalled');
+  return diagnostic('stuck-work', group, message, { cause: 'stalled' });
 }

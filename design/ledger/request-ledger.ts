@@ -15,7 +15,7 @@ import {
 import type { Account } from './account.ts';
 import { RunLedger, type Balance } from './run-ledger.ts';
 import type { Timeline } from './progress.ts';
-import { ledgerWarnings, type AccountBalance } from './warnings.ts';
+import { ledgerDiagnostics, promised, type AccountBalance } from './default-checks.ts';
 
 /** The options of `requestLedger`. */
 export interface RequestLedgerOptions {
@@ -43,7 +43,7 @@ export interface RequestLedger extends Audit {
 
 export interface Reading {
   readonly balance: Balance;
-  /** Tells the ledger which items the check covers, so that it does not warn about them. */
+  /** Tells the ledger which items the check covers, so that it does not report them again. */
   cover(balance: Balance): void;
   /** Repeats the run with its history if that has been dropped. */
   needHistory(): void;
@@ -54,7 +54,7 @@ interface Run {
   readonly covered: AccountBalance[];
 }
 
-/** Creates a ledger. As an audit, it adds a table to the result, and warns about the losses that no check covers. */
+/** Creates a ledger. As an audit, it adds a table to the result, and fails a run for the losses and repeated effects that no check covers. */
 export function requestLedger(options: RequestLedgerOptions): RequestLedger {
   const { accounts } = checkOptions(options, OPTIONS, 'requestLedger');
   const runs = new WeakMap<RunView['nodes'], Run>();
@@ -88,6 +88,7 @@ export function requestLedger(options: RequestLedgerOptions): RequestLedger {
     begin(view) {
       if (accounts.length === 0) return () => ({});
       const run = runOf(view);
+      view.recordDisruptions?.();
       return (verdicts) => findingsOf(accounts, run, verdicts, view);
     },
   };
@@ -99,16 +100,14 @@ function findingsOf(
   verdicts: readonly Verdict[],
   view: RunView,
 ): AuditFindings {
-  const balances = accounts.map((account) => ({
-    account,
-    balance: runLedger.balanceOf(account).where(({ isPromised }) => isPromised),
-  }));
+  const balances = accounts.map((account) => ({ account, balance: runLedger.balanceOf(account) }));
   return {
     progress: () => runLedger.timelinesOfWork(),
     ledger: balances
+      .map(promised)
       .map(({ account, balance }) => rowOf(account, balance))
       .filter(({ acknowledged, optionalLost }) => acknowledged + optionalLost > 0),
-    warnings: [...ledgerWarnings(balances, covered, verdicts, view), ...runLedger.warningsAboutFailed()],
+    warnings: [...ledgerDiagnostics(balances, covered, verdicts, view), ...runLedger.warningsAboutFailed()],
   };
 }
 

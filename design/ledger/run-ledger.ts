@@ -1,7 +1,7 @@
 /** The ledger of one run. It records the run, and balances each account at the end. invariants.ts states its invariants. */
 import { REPLICATION } from '../../models/dynamo/dynamo-protocol.ts';
 import { appendTo, groupBy, sum, valueAt } from '../../sim/base/collections.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, type Micros, type ObservedCall, type RunView } from '../../sim/index.ts';
 import { areGone, hasOutsideEffects, isCalledDirectly, shardNodesOf, type Account } from './account.ts';
@@ -44,6 +44,10 @@ export class Balance {
 
   get acknowledged(): number {
     return this.count('done', 'repeated', 'deadLettered', 'pending', 'unknown', 'lost');
+  }
+
+  get repeats(): readonly Item[] {
+    return this.items.filter(({ state }) => state === 'repeated');
   }
 
   /** The lost items by cause, largest group first. */

@@ -1,6 +1,6 @@
 /** A write that only the memory of a write-back cache holds is still on its way to the store. */
 import type { DirtyState } from '../../models/cache/dirty-keys.ts';
-import { warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { parseDuration, s, type Micros, type RunView } from '../../sim/index.ts';
 import type { Account, TableHolding } from './account.ts';
@@ -47,7 +47,7 @@ export function withPendingFlushes(
   const dueBefore = view.end - parseDuration(every, 'writeBack.every') - FLUSH_TIME;
   const source = { kind: 'write-back', node } as const;
   const message = `the flushes of ${node.id} fail or fall behind, so its writes exist only in memory`;
-  const risk = warning('stuck-work', node.id, message, 'stalled');
+  const risk = diagnostic('stuck-work', node.id, message, { cause: 'stalled' });
   return (entry) =>
     holdings(entry).map((held): Held => {
       const write = writesOf(entry, [node]).find(({ id }) => id === held.key);

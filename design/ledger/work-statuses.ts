@@ -2,7 +2,7 @@
 import { JOURNAL, type JournalRecord, type QueuedMessage, type QueueState } from '../../models/queue/queue-state.ts';
 import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
 import { FOREVER } from '../core/special-values.ts';

@@ -45,7 +45,7 @@ export function candidatesOf(design: Design, params: Values, metrics: TrialMetri
   const distanceOf = distancesFrom(effective, metrics.suspects);
   const topics = metrics.verdicts
     .filter(({ status }) => status !== 'held')
-    .map(({ kind }) => (kind === 'slo' ? 'load' : 'data'));
+    .map(({ kind, type }) => (kind === 'slo' || type === 'overload' ? 'load' : 'data'));
   const diagnosis = new Diagnosis(effective, metrics);
   const all = decidedFields(effective).flatMap((decided) => {
     const { address, decision, isWritten } = decided;

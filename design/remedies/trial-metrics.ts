@@ -1,6 +1,7 @@
 /** Runs one trial of a change, and reduces its result to the metrics by which changes are compared. */
 import { groupBy, sum } from '../../sim/base/collections.ts';
-import { isAboutWork } from '../../sim/base/warning.ts';
+import { ruleOf } from '../../sim/base/diagnostics/diagnostic.ts';
+import { isAboutWork } from '../../sim/base/diagnostics/warning.ts';
 import { clientNodeOf, ConfigError, latencyStart, run, SimulationError, userRequests } from '../../sim/internal.ts';
 import type { Fault, Operation, RequestOutcome, RunResult, Scenario, Verdict } from '../../sim/internal.ts';
 import type { Values } from '../core/design.ts';
@@ -32,7 +33,9 @@ export interface TrialMetrics extends RequestOutcome {
   /** The requests per second that each node served. */
   readonly rates: Readonly<Record<string, number>>;
   /** The sums of the ledger, and the number of stale reads. */
-  readonly work: Readonly<Record<'done' | 'lost' | 'deadLettered' | 'repeated' | 'pending' | 'stale', number>>;
+  readonly work: Readonly<
+    Record<'done' | 'lost' | 'optionalLost' | 'deadLettered' | 'repeated' | 'pending' | 'stale', number>
+  >;
   /** The codes of the warnings about work. */
   readonly warnings: readonly string[];
 }
@@ -68,7 +71,10 @@ function suspectsOf(result: RunResult): readonly string[] {
   const { verdicts, faults } = result;
   const failed = verdicts.filter(({ status }) => status !== 'held');
   return [
-    ...failed.flatMap(({ components = [], witness }) => [...components, ...(witness?.nodes ?? [])]),
+    ...failed.flatMap(({ scope = [], components = [scope].flat(), witness }) => [
+      ...components,
+      ...(witness?.nodes ?? []),
+    ]),
     ...faults.flatMap(({ nodes }) => nodes),
     ...overloadedIn(result),
   ];
@@ -94,7 +100,8 @@ function metricsOf(result: RunResult): TrialMetrics {
     rates: Object.fromEntries(served.map(({ scope, value }) => [scope, (value * 1e6) / engine.reached])),
     work: {
       done: sum(ledger.map((row) => row.done + row.repeated)),
-      lost: sum(ledger.map((row) => row.lost + row.optionalLost)),
+      lost: sum(ledger.map((row) => row.lost)),
+      optionalLost: sum(ledger.map((row) => row.optionalLost)),
       deadLettered: sum(ledger.map((row) => row.deadLettered)),
       repeated: sum(ledger.map((row) => row.repeated)),
       pending: sum(ledger.map((row) => row.pending)),
@@ -116,9 +123,15 @@ export function measure(scenario: Scenario, { seed, params, faults, maxEvents }:
   }
 }
 
+/** A default check has a verdict only if it does not hold. */
+const isDefault = ({ type = '' }: Pick<Verdict, 'type'>): boolean => ruleOf(type).severity !== 'advice';
+
 /** Returns whether every check that `original` evaluates held in `changed`. */
 export const holdsAll = (changed: TrialMetrics, original: TrialMetrics): boolean =>
-  original.verdicts.every(({ check }) => changed.verdicts.some((one) => one.check === check && one.status === 'held'));
+  original.verdicts.every((verdict) => {
+    const after = changed.verdicts.find(({ check }) => check === verdict.check);
+    return after === undefined ? isDefault(verdict) : after.status === 'held';
+  });
 
 /** Fewer requests or messages than this say nothing about a change. */
 const FEW = 20;
@@ -143,14 +156,15 @@ export function hasSideEffects(after: TrialMetrics, before: TrialMetrics): boole
   // A dead-letter queue may take the work that was lost or stuck.
   const savesWork =
     after.work.deadLettered > 0 && after.work.lost + after.work.pending < before.work.lost + before.work.pending;
-  const savesLostWork = savesWork && after.work.lost < before.work.lost;
   return (
     (mustReject ? after.completed === 0 : doesLess) ||
     grows('lost', 0) ||
+    grows('optionalLost', 0) ||
     (grows('deadLettered', 0) && !savesWork) ||
     grows('repeated', 0) ||
     grows('pending', 5) ||
     grows('stale', 5) ||
-    after.warnings.some((code) => !before.warnings.includes(code) && !(savesLostWork && code === 'stuck-work'))
+    after.verdicts.some((one) => isDefault(one) && one.status === 'violated') ||
+    after.warnings.some((code) => !before.warnings.includes(code))
   );
 }

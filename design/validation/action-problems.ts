@@ -51,7 +51,7 @@ function targetProblems(action: ActionDesign, path: string, design: Validation):
   }));
   const message = `"${name}" already has this value at that time; set another one`;
   return isRedundant(action, component, handler)
-    ? [...errors, { path: `${path}.to`, message, isWarning: true }]
+    ? [...errors, { path: `${path}.to`, message, isWarning: true, isHarmless: true }]
     : errors;
 }
 

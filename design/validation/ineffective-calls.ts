@@ -39,7 +39,7 @@ import type { Component, ComponentType } from '../framework/component-type.ts';
 import { CALL_READ_FROM } from '../framework/replication.ts';
 import { fallbackCallee, isStandby, resolvedCalls } from '../framework/resolved-calls.ts';
 import { INSTANCES, instancesOf } from '../framework/standard-fields.ts';
-import { callKey, noEffectIf, pathToCall, type Inconsistency } from '../framework/validation.ts';
+import { callKey, harmless, noEffectIf, pathToCall, type Inconsistency } from '../framework/validation.ts';
 import { isBuiltIn } from '../language/component-types.ts';
 import { connectionLimitOf, hasOneBackend, ONE_BACKEND, settingOf, takesLock } from './ineffective-fields.ts';
 import { CACHE_TIMEOUT } from '../framework/cache-calls.ts';
@@ -62,6 +62,7 @@ interface Rule {
   readonly when: (use: Use, option: Field) => boolean;
   /** The reason and a suggestion. */
   readonly because: string;
+  readonly isHarmless?: true;
 }
 
 const isBalancer = ({ caller }: Use): boolean => caller.type === types.LOAD_BALANCER;
@@ -164,7 +165,8 @@ const ALL_BUT_TIMEOUT = CALL_OPTIONS.filter((one) => one !== CALL_TIMEOUT && one
 const OVERRIDDEN: readonly Rule[] = [
   {
     options: [CALL_TIMEOUT, RETRIES],
-    when: (use, { name }) => isBalancer(use) && settingOf(use.caller, name) !== undefined,
+    when: (use, { name, key }) =>
+      isBalancer(use) && ![undefined, use.call.values[key]].includes(settingOf(use.caller, name)),
     because: 'the load balancer sets this field itself; remove one of the two',
   },
   {
@@ -203,7 +205,9 @@ const OVERRIDDEN: readonly Rule[] = [
   {
     options: [OPTIONAL],
     when: ({ call, all }) =>
-      fallbackCallee(call, all) === undefined && (valueOf(call, FALLBACK) ?? 'stale') !== 'stale',
+      !valueOf(call, OPTIONAL) &&
+      fallbackCallee(call, all) === undefined &&
+      (valueOf(call, FALLBACK) ?? 'stale') !== 'stale',
     because: '`fallback: empty` makes the call optional; remove one of the two',
   },
 ];
@@ -218,6 +222,8 @@ function canConflict(use: Use): boolean {
   );
 }
 
+const NEVER_RETRIED = 'the call is never retried; set `retries` to at least 1';
+
 const UNUSED: readonly Rule[] = [
   {
     options: [UPDATE],
@@ -227,6 +233,7 @@ const UNUSED: readonly Rule[] = [
   {
     options: [EXPECTED],
     when: (use) => valueOf(use.call, EXPECTED) === 'conflict' && !canConflict(use),
+    isHarmless: true,
     because: 'no write behind this call is conditional; set `update: version`',
   },
   {
@@ -238,11 +245,13 @@ const UNUSED: readonly Rule[] = [
         ({ type }) => type === REJECTS[valueOf(use.call, EXPECTED) as 'sold out'],
         () => true,
       ),
+    isHarmless: true,
     because: 'nothing behind this call gives that rejection; for a server, set its `rejection rate` instead',
   },
   {
     options: [CALL_AS],
     when: ({ call }) => valueOf(call, CALL_FOR) === 'reads',
+    isHarmless: true,
     because: 'the call is made only for reads; remove `for`',
   },
   {
@@ -289,22 +298,30 @@ const UNUSED: readonly Rule[] = [
   },
   {
     options: [BACKOFF, RETRY_BUDGET],
+    when: ({ call }) => givenValue(call, RETRIES) === 0,
+    isHarmless: true,
+    because: NEVER_RETRIED,
+  },
+  {
+    options: [BACKOFF, RETRY_BUDGET],
     // A webhook sender retries by default.
-    when: ({ call, caller }) => (caller.type === types.WEBHOOK_SENDER ? givenValue : valueOf)(call, RETRIES) === 0,
-    because: 'the call is never retried; set `retries` to at least 1',
+    when: ({ call, caller }) => caller.type !== types.WEBHOOK_SENDER && valueOf(call, RETRIES) === 0,
+    because: NEVER_RETRIED,
   },
   {
     options: [CALL_PARALLEL],
     when: ({ call, calls }) =>
       valueOf(call, TIMES) === 1 && calls.find((one) => one.endpoint === call.endpoint && !isStandby(one)) === call,
+    isHarmless: true,
     because: 'no call precedes this one in its list; set it on the calls that start together with it',
   },
   {
     options: [POOL_TIMEOUT],
     when: poolNeverFills,
+    isHarmless: true,
     because: 'the `bulkhead` rejects calls before any has to wait for the `pool`; raise `bulkhead`, or lower `pool`',
   },
-  { options: [CALL_READ_FROM], when: sendsNoReads, because: 'this call sends no reads; remove it' },
+  { options: [CALL_READ_FROM], when: sendsNoReads, isHarmless: true, because: 'this call sends no reads; remove it' },
   {
     options: [FALLBACK],
     when: (use) =>
@@ -324,6 +341,7 @@ const UNUSED: readonly Rule[] = [
   {
     options: [ROUTING],
     when: ({ callee }) => !callee.type.fields.some(({ key }) => key === INSTANCES.key),
+    isHarmless: true,
     because: 'the callee has only one node; remove it',
   },
   {
@@ -335,6 +353,7 @@ const UNUSED: readonly Rule[] = [
   {
     options: [CANCELLATION],
     when: (use) => valueOf(use.call, DEADLINE_PROPAGATION) && !deadlineReaches(use, types.SERVER),
+    isHarmless: true,
     because:
       'a store finishes the work that it has started, and `deadline propagation` already drops the rest; remove it',
   },
@@ -352,9 +371,9 @@ const UNUSED: readonly Rule[] = [
   },
 ];
 
-function reasonToIgnore(use: Use, option: Field): string | undefined {
+function ruleAgainst(use: Use, option: Field): Rule | undefined {
   const rules = valueOf(use.call, option) === option.fallback ? OVERRIDDEN : [...OVERRIDDEN, ...UNUSED];
-  return rules.find(({ options, when }) => options.includes(option) && when(use, option))?.because;
+  return rules.find(({ options, when }) => options.includes(option) && when(use, option));
 }
 
 function reasonToSkip(caller: Component, call: CallDesign, all: Components): string | undefined {
@@ -403,17 +422,19 @@ export function ineffectiveCalls(caller: Component, all: Components): readonly I
       const uses = calls
         .filter(({ values }) => values[originKey(option.key)] === index)
         .map((call) => ({ call, caller, callee, calls, all }));
-      const reasons = uses.map((use) => reasonToIgnore(use, option));
+      const rules = uses.map((use) => ruleAgainst(use, option));
       const at = `${path}.${option.key}`;
-      if (reasons.includes(undefined)) {
+      if (rules.includes(undefined)) {
         const message = limitationOf(uses, option);
-        return message === undefined ? [] : [{ path: at, message, isWarning: true }];
+        return message === undefined ? [] : [{ path: at, message, isWarning: true, isHarmless: true }];
       }
-      const reason = reasons[0] ?? `the other entries for "${written.to}" replace it; set it there`;
+      const reason = rules[0]?.because ?? `the other entries for "${written.to}" replace it; set it there`;
       // A read preference still makes the replicas spend their `apply time`.
-      return option === CALL_READ_FROM
-        ? [{ path: at, message: `selects no node, because ${reason}`, isWarning: true }]
-        : noEffectIf(true, at, reason);
+      const warnings: readonly Inconsistency[] =
+        option === CALL_READ_FROM
+          ? [{ path: at, message: `selects no node, because ${reason}`, isWarning: true }]
+          : noEffectIf(true, at, reason);
+      return rules[0]?.isHarmless ? harmless(warnings) : warnings;
     });
   });
 }

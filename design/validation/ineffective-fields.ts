@@ -2,7 +2,7 @@
 import { expires } from '../components/cache.ts';
 import * as types from '../components/index.ts';
 import { releaseOf } from '../components/release.ts';
-import type { ComponentDesign, Design } from '../core/design.ts';
+import type { ComponentDesign, Design, Values } from '../core/design.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { findTerm } from '../core/terms.ts';
 import { actionsOn, SCALE } from '../framework/actions.ts';
@@ -28,6 +28,7 @@ interface Rule {
   readonly because: string;
   /** Replaces "has no effect" if the field still has some. */
   readonly effect?: string;
+  readonly isHarmless?: true;
 }
 
 const fieldOf = ({ type }: Component, name: string): Field | undefined => findTerm(fieldsOfType(type), name);
@@ -90,9 +91,16 @@ const RULES: readonly Rule[] = [
     types: [types.CLIENTS],
     fields: ['skew'],
     when: (one) => settingOf(one, 'keys') === 1,
+    isHarmless: true,
     because: 'there is only one key; raise `keys`',
   },
-  { types: [types.CACHE], fields: ['clock'], when: (one) => !expires(one), because: 'nothing expires; set `ttl`' },
+  {
+    types: [types.CACHE],
+    fields: ['clock'],
+    when: (one) => !expires(one),
+    isHarmless: true,
+    because: 'nothing expires; set `ttl`',
+  },
   { types: [types.CACHE], fields: ['ttl jitter'], when: lacks('ttl'), because: 'nothing expires; set `ttl`' },
   {
     types: [types.CACHE],
@@ -135,6 +143,7 @@ const RULES: readonly Rule[] = [
     types: [types.CACHE, types.KV_STORE, types.QUEUE, types.QUORUM_STORE, types.RAFT_STORE],
     fields: ['cores'],
     when: lacks('service time', 'apply time', 'engine'),
+    isHarmless: true,
     because: 'operations take no CPU time; set `service time`',
   },
   {
@@ -147,6 +156,7 @@ const RULES: readonly Rule[] = [
     types: [types.SQL_DATABASE],
     fields: ['isolation'],
     when: (database, all) => noneOf(all, (one) => runsTransactions(one, database)),
+    isHarmless: true,
     because:
       'each call reads or writes one key; only a call with `update`, an outbox, workers with an `inbox` and a paginator run longer transactions',
   },
@@ -192,12 +202,14 @@ const RULES: readonly Rule[] = [
     types: [types.SERVER],
     fields: ['parallel'],
     when: (one) => one.calls.reduce((sum, call) => sum + valueOf(call, TIMES), 0) < 2,
+    isHarmless: true,
     because: 'a request makes at most one call; use `cores` to process several requests at once',
   },
   {
     types: [types.SERVER],
     fields: ['memory'],
     when: lacks('memory per request'),
+    isHarmless: true,
     because: 'requests use no memory; set `memory per request`',
   },
   {
@@ -220,6 +232,7 @@ const RULES: readonly Rule[] = [
       lacks('autoscale', 'liveness probe')(one) &&
       actionsOn(one, SCALE).length === 0 &&
       releaseOf(one, all.values()) === undefined,
+    isHarmless: true,
     because: 'no instance is stopped gracefully; add a release, `autoscale`, a `liveness probe` or a `scale` action',
   },
   {
@@ -245,12 +258,15 @@ function componentWarnings(component: Component, all: Components): readonly Inco
   return given.flatMap((one): readonly Inconsistency[] => {
     const rule = rules.find(({ fields, when }) => fields.includes(one.name) && when(component, all));
     if (rule === undefined) return [];
-    const { because, effect = PARTIAL_EFFECTS[one.name] } = rule;
-    const path = pathTo(component, one);
-    return effect === undefined
-      ? noEffectIf(true, path, because)
-      : [{ path, message: `${effect}, because ${because}`, isWarning: true }];
+    const { because, effect = PARTIAL_EFFECTS[one.name] ?? 'has no effect', isHarmless } = rule;
+    const message = `${effect}, because ${because}`;
+    return [{ path: pathTo(component, one), message, isWarning: true, ...(isHarmless && { isHarmless }) }];
   });
+}
+
+function isEmptyEndpoint({ values, calls }: Component, name: string): boolean {
+  const fields = (values[ENDPOINTS.key] as Readonly<Record<string, Values>> | undefined)?.[name] ?? {};
+  return Object.keys(fields).length === 0 && calls.every(({ endpoint }) => endpoint !== name);
 }
 
 function unusedEndpoints(components: readonly Component[]): readonly Inconsistency[] {
@@ -268,6 +284,7 @@ function unusedEndpoints(components: readonly Component[]): readonly Inconsisten
         path: `${pathTo(one, ENDPOINTS)}.${name}`,
         message: 'no request names this endpoint; set `endpoint` on a client group or on a call',
         isWarning: true,
+        ...(isEmptyEndpoint(one, name) && { isHarmless: true }),
       })),
   );
 }

@@ -4,7 +4,7 @@ import type { Design } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { suggestTerm } from '../core/suggestions.ts';
 import { hostOf } from '../framework/hosting.ts';
-import { noEffectIf, problemIf, type Inconsistency } from '../framework/validation.ts';
+import { harmless, noEffectIf, problemIf, type Inconsistency } from '../framework/validation.ts';
 import { FAULT_TYPES } from '../language/fault-types.ts';
 import { EVERY_KIND, HEALING_KINDS, MUST_HEAL, SPARE } from '../language/search-limits.ts';
 import { SEARCH_LIMITS } from '../language/top-level.ts';
@@ -23,7 +23,9 @@ function kindProblems(name: string): readonly Inconsistency[] {
     return [{ path: MUST_HEAL_PATH, message: `unknown fault type "${name}"${suggestTerm(name, HEALING_KINDS)}` }];
   return [
     ...problemIf(type.isInstant === true, MUST_HEAL_PATH, `\`${name}\` has no duration, so it cannot heal; remove it`),
-    ...noEffectIf(ALWAYS_HEALED.includes(type.kind), MUST_HEAL_PATH, `a search always heals \`${name}\`; remove it`),
+    ...harmless(
+      noEffectIf(ALWAYS_HEALED.includes(type.kind), MUST_HEAL_PATH, `a search always heals \`${name}\`; remove it`),
+    ),
   ];
 }
 
@@ -50,10 +52,12 @@ export function ineffectiveSpares(design: Design): readonly Inconsistency[] {
       nodes.length === 0
         ? `only another variant has ${name}; name its component`
         : `"${name}" is no machine, so a search never targets it; remove it`;
-    return noEffectIf(
-      nodes.every((id) => exempt.includes(id)),
-      SPARE_PATH,
-      reason,
+    return harmless(
+      noEffectIf(
+        nodes.every((id) => exempt.includes(id)),
+        SPARE_PATH,
+        reason,
+      ),
     );
   });
 }

@@ -5,7 +5,7 @@ import { formatLimit, LIMITS } from '../core/limits.ts';
 import { isDisabled } from '../core/special-values.ts';
 import { isError, type Inconsistency, type Unparsed } from '../framework/validation.ts';
 import { pathOf } from '../language/field-address.ts';
-import { ambiguousEntries, withParams } from '../language/overrides.ts';
+import { ambiguousEntries, pathsOfParams, withParams } from '../language/overrides.ts';
 import { SPARE } from '../language/search-limits.ts';
 import { DURATION } from '../language/top-level.ts';
 import { nodesOf, typedComponents } from '../language/topology.ts';
@@ -14,7 +14,7 @@ import { droppedFaults } from './fault-warnings.ts';
 import { ineffectiveCalls } from './ineffective-calls.ts';
 import { ineffectiveFields } from './ineffective-fields.ts';
 import { ineffectiveSpares } from './limit-problems.ts';
-import { scheduleErrors } from './schedule-problems.ts';
+import { scheduleErrors, scheduleWarnings } from './schedule-problems.ts';
 import { NODE_COUNT_FIELDS, requestProblems, sizeProblems } from './size-limits.ts';
 import { structureWarnings } from './structure-warnings.ts';
 
@@ -121,8 +121,29 @@ export function warningsWithParams(design: Design, params: Values): readonly Inc
     for (const text of variant.texts) {
       if (warnings.length === 0) break;
       const remaining = new Set(warningsWith({ ...params, [variant.param]: text }).map(({ path }) => path));
-      warnings = warnings.filter(({ path }) => remaining.has(path) || path === pathOf(variant));
+      warnings = warnings.filter(
+        ({ path, code }) => remaining.has(path) || path === pathOf(variant) || code === 'unplaced-component',
+      );
     }
   }
   return [...ambiguousEntries(design, params), ...droppedFaults(withParams(design, params)), ...warnings];
+}
+
+/**
+ * Returns the warnings that a run reports. It omits an entry of the file that only a parameter has switched off, such as
+ * the `backoff` beside `-p api.db.retries=0`.
+ */
+export function unhonouredEntries(design: Design, params: Values): readonly Inconsistency[] {
+  const warnings = warningsWithParams(design, params).filter(({ isHarmless }) => isHarmless !== true);
+  if (warnings.length === 0) return [];
+  const effective = withParams(design, params);
+  // An event that a shorter run cuts off has not been tested.
+  const late = scheduleWarnings(typedComponents(effective), effective.run);
+  const blamed = [...warningsWithParams(design, {}), ...late]
+    .map(({ path }) => path)
+    .concat(pathsOfParams(design, params));
+  return warnings.filter(
+    ({ path, code = 'ineffective-setting' }) =>
+      code !== 'ineffective-setting' || blamed.some((one) => `${path}.`.startsWith(`${one}.`)),
+  );
 }

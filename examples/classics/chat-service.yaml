@@ -9,7 +9,7 @@ components:
   lb: { type: load balancer, policy: hash by key, calls: chat }
   chat: { type: server, instances: 2, calls: [history, outbox] }
   history: { type: quorum store }
-  outbox: { type: queue, ordered: no | yes }
+  outbox: { type: queue, deduplication: yes, ordered: no | yes }
   pushers: { type: workers, queue: outbox, instances: 4, latency: exponential 40ms, calls: phones }
   phones: { type: server }
 checks:

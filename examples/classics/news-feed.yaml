@@ -16,10 +16,10 @@ components:
       post-to-many: { calls: [posts, { fan-out: { times: 100, parallel: yes } }] } # one job for each batch of followers
       post-without-fan-out: { calls: posts }
       feed: { calls: [timelines, posts] }
-  posts: { type: sql database }
-  fan-out: { type: queue }
+  posts: { type: sql database, deduplication: yes }
+  fan-out: { type: queue, deduplication: yes }
   writers: { type: workers, queue: fan-out, service time: 20ms, calls: timelines }
-  timelines: { type: kv store, shards: 2 }
+  timelines: { type: kv store, deduplication: yes, shards: 2 }
 checks:
   queue delay: p95 < 1s for people
 expect: { violated: [queue delay (people)] }

@@ -13,7 +13,7 @@ components:
       - seats: { expected rejection: sold out }
       - bank: { timeout: 300ms, retries: 5 }
   prices: { type: kv store }
-  seats: { type: warehouse, stock: 200 }
+  seats: { type: warehouse, stock: 200, deduplication: yes }
   bank: { type: payment service, idempotency keys: ignored | durable }
 faults:
   - { link delay: bank -> api, by: 400ms, at: 3s, for: 500ms }

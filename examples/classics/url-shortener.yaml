@@ -10,7 +10,7 @@ components:
   api: { type: server, instances: 2, calls: [{ ids: { for: writes } }, redis, links] }
   ids: { type: server }
   redis: { type: cache, ttl: 24h, single flight: yes, leases: yes }
-  links: { type: sql database, replicas: 1, replication lag: 500ms, read from: replicas | primary }
+  links: { type: sql database, deduplication: yes, replicas: 1, replication lag: 500ms, read from: replicas | primary }
 checks:
   read your writes: always
   p99: 50ms

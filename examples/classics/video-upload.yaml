@@ -7,11 +7,11 @@ duration: 5m
 components:
   creators: { type: clients, rate: 10/min, reads: 0%, until: 3m, calls: api }
   api: { type: server, calls: [originals, jobs] }
-  originals: { type: kv store }
-  jobs: { type: queue, visibility timeout: 30s | 2m }
+  originals: { type: kv store, deduplication: yes }
+  jobs: { type: queue, deduplication: yes, visibility timeout: 30s | 2m }
   transcoders:
     { type: workers, queue: jobs, instances: 16, service time: between 20s and 50s, calls: [renditions, email] }
-  renditions: { type: kv store }
+  renditions: { type: kv store, deduplication: yes }
   email: { type: courier, deduplication: no }
 checks:
   effects: exactly once

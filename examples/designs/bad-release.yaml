@@ -4,7 +4,7 @@ duration: 30s
 
 components:
   customers: { type: clients, rate: 200/s, calls: { front: { timeout: 500ms } } }
-  front: { type: load balancer, health check: every 100ms, calls: shop }
+  front: { type: load balancer, health check: every 100ms, retry on: read errors, calls: shop }
   shop: { type: server, instances: 8, service time: exponential 4ms, calls: stock }
   stock: { type: kv store }
 

@@ -4,7 +4,7 @@ duration: 20s
 
 components:
   customers: { type: clients, rate: 40/s, until: 6s, calls: { orders: { retries: 2 } } }
-  orders: { type: partitioned log }
+  orders: { type: partitioned log, deduplication: yes }
 
   billing:
     type: log processor

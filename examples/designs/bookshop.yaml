@@ -30,6 +30,7 @@ components:
 
   orders:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     failover: after 4s | after 1s # compare slow and fast failure detection
     service time: exponential 5ms

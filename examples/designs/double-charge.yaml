@@ -11,6 +11,7 @@ components:
 
   bills:
     type: queue
+    deduplication: yes
     visibility timeout: 20s
     max attempts: 20
 

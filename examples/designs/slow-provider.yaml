@@ -16,7 +16,7 @@ components:
 
   notices: { type: event handler, source: orders, event type: paid, calls: post }
   cards: { type: payment service, service time: lognormal median 250ms p99 2s, idempotency keys: durable }
-  post: { type: courier }
+  post: { type: courier, deduplication: yes }
 
 faults:
   - { slow: cards, by: 4x, at: 5s, for: 8s }

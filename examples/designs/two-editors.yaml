@@ -19,6 +19,7 @@ components:
 
   page:
     type: kv store
+    deduplication: yes
     fencing: no | yes # with fencing tokens, the store rejects a former lock holder
 
 faults:

@@ -15,9 +15,9 @@ components:
     publish: after commit | outbox # a dual write, or a transactional outbox
     calls: [orders, events]
 
-  orders: { type: sql database }
+  orders: { type: sql database, deduplication: yes }
   relay: { type: outbox relay, calls: [orders, events] }
-  events: { type: queue, visibility timeout: 500ms }
+  events: { type: queue, deduplication: yes, visibility timeout: 500ms }
 
   billing:
     type: workers
@@ -26,7 +26,7 @@ components:
     concurrency: 4
     calls: bills
 
-  bills: { type: sql database }
+  bills: { type: sql database, deduplication: yes }
 
 faults:
   - { link delay: '* -> shop', by: 20ms, at: 3s, for: 4s }

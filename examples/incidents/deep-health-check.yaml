@@ -16,7 +16,7 @@ components:
     endpoints:
       checkout: { calls: orders }
       search: { service time: 5ms, calls: index }
-  orders: { type: sql database }
+  orders: { type: sql database, deduplication: yes }
   index: { type: server, service time: 10ms }
 faults:
   - { crash: index, at: 8s, for: 15s }

@@ -10,6 +10,7 @@ components:
   api: { type: server, calls: { db: { timeout: 1s } } }
   db:
     type: sql database
+    deduplication: yes
     replicas: 1, async | 1, sync
     replication lag: 500ms
     failover: 3s

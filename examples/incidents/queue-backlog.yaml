@@ -8,7 +8,7 @@ duration: 40s
 components:
   resets: { type: clients, rate: 10/s, priority: critical, until: 35s, calls: jobs }
   newsletter: { type: clients, rate: [0/s, 300/s from 8s, 0/s from 10s], priority: low, calls: jobs }
-  jobs: { type: queue, priorities: no | yes }
+  jobs: { type: queue, deduplication: yes, priorities: no | yes }
   mailers: { type: workers, queue: jobs, instances: 2, service time: exponential 50ms }
 checks:
   availability: 99%

@@ -21,6 +21,7 @@ components:
 
   database:
     type: kv store
+    deduplication: yes
     cores: 2
     service time: exponential 3ms
     mtbf: 199h

@@ -29,6 +29,7 @@ components:
 
   database:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     cores: 2
     service time: exponential 3ms

@@ -36,6 +36,7 @@ components:
 
   sessions:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     service time: 200us
     mtbf: 199h
@@ -47,6 +48,7 @@ components:
 
   database:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     cores: 2
     service time: exponential 3ms

@@ -52,6 +52,7 @@ components:
 
   sessions:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     regions: [east, west]
     read from: nearest
@@ -66,6 +67,7 @@ components:
 
   database:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     regions: [east, west]
     read from: nearest

@@ -52,6 +52,7 @@ components:
 
   sessions:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     regions: [east, west]
     read from: nearest
@@ -66,6 +67,7 @@ components:
 
   database:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     regions: [east, west]
     read from: nearest
@@ -75,6 +77,7 @@ components:
 
   letters:
     type: queue
+    deduplication: yes
     region: east
     mtbf: 199h
 

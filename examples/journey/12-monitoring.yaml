@@ -52,6 +52,7 @@ components:
 
   sessions:
     type: kv store
+    deduplication: yes
     replicas: 1, async
     regions: [east, west]
     read from: nearest
@@ -66,6 +67,7 @@ components:
 
   database:
     type: kv store
+    deduplication: yes
     shards: 2
     replicas: 1, async
     regions: [east, west]
@@ -76,6 +78,7 @@ components:
 
   letters:
     type: queue
+    deduplication: yes
     region: east
     mtbf: 199h
 

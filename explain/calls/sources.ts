@@ -1,13 +1,9 @@
 /** Finds the call, the error and the line of the application to which a default check refers. */
-import type { RouteWarning } from '../../sim/check/core/default-checks.ts';
 import type { CallReference } from '../../sim/check/core/verdict.ts';
 import type { EvidenceFrame } from '../../sim/run/evidence.ts';
-import type { RunResult } from '../../sim/run/result.ts';
 import type { Origin, ProgramCall } from '../../sim/trace/call-log.ts';
-import { clipped } from '../base/printable.ts';
-import { oneLine } from '../base/request-text.ts';
 import { framesOf } from './call-events.ts';
-import { CallGraph, endOf, hasFailed, isWrite, objectOf } from './call-graph.ts';
+import { type CallGraph, endOf, hasFailed, isWrite, objectOf } from './call-graph.ts';
 
 interface Source {
   /** The call of the first operation or of the connection that is nearest to the problem. */
@@ -17,7 +13,6 @@ interface Source {
   readonly error: string | undefined;
 }
 
-const MAX_ERROR = 200;
 /** A shorter message can occur in a response by chance, and a longer one can be truncated. */
 const MIN_QUOTE = 8;
 const MAX_QUOTE = 100;
@@ -142,18 +137,4 @@ export function sourceOf(graph: CallGraph, { operations = [], link }: CallRefere
     frames: ownFramesOf(graph, origins),
     error: rejection ?? request?.thrown?.message ?? (request && printedError(graph, request)),
   };
-}
-
-/** Returns the run's warnings about routes. With a call log, each has the program's error and source line. */
-export function locatedWarnings(result: RunResult): readonly RouteWarning[] {
-  const { routeWarnings = [] } = result;
-  if (routeWarnings.length === 0) return [];
-  const graph = new CallGraph(result);
-  return routeWarnings.map((warning) => {
-    const { frames, error } = sourceOf(graph, warning.source);
-    const news = quotes(warning.message, error) ? SQL_STATE.exec(error ?? '')?.[0] : error;
-    const cause = warning.code === 'server-error' && news !== undefined ? `: ${clipped(oneLine(news), MAX_ERROR)}` : '';
-    const places = frames.map(({ file, line }, i) => `, ${i === 0 ? 'at' : 'called from'} ${file}:${line}`);
-    return { ...warning, message: warning.message + cause + places.join('') };
-  });
 }

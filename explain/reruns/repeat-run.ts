@@ -12,7 +12,7 @@ import {
 } from '../../sim/index.ts';
 import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 import { chooseRecordingWindow } from '../facts/recording.ts';
-import { focusOn, withCallLog } from '../../programs/os/base/explained.ts';
+import { withCallLog } from '../../programs/os/base/explained.ts';
 import { orAborted } from '../../sim/run/aborted-run.ts';
 
 /** A run with more events is traced only in its most relevant window, and the report says so. */
@@ -34,10 +34,8 @@ export function recordingOf(result: RunResult): TraceOptions {
   return { ...chooseRecordingWindow(result, span), maxRows: MAX_ROWS };
 }
 
-const hasPassed = ({ expectation, status }: RunResult): boolean => expectation.met && status !== 'violated';
-
-/** The call log of programs explains a failure, and locates the warnings about routes. */
-export const needsCallLog = (result: RunResult): boolean => !hasPassed(result) || result.routeWarnings !== undefined;
+/** The call log of programs explains a failure. */
+export const needsCallLog = ({ expectation, status }: RunResult): boolean => !expectation.met || status === 'violated';
 
 /** Like `run`, but if an actor's exception has ended `earlier`, it returns the run up to such an exception. */
 export const runLike = (earlier: RunResult, scenario: Scenario, options: RunOptions): RunResult =>
@@ -58,11 +56,7 @@ export function repeatRecorded(
 ): RunResult {
   const options = (): RunOptions => ({ ...repeatOptionsOf(result), record: false, ...recording });
   if (!needsCallLog(result)) return runLike(result, scenario, options());
-  const explained = withCallLog(
-    scenario,
-    (watched) => runLike(result, watched, options()),
-    hasPassed(result) ? focusOn(result.routeWarnings) : undefined,
-  );
+  const explained = withCallLog(scenario, (watched) => runLike(result, watched, options()));
   // A program that inspects Node's internals can notice the recording. The log would then describe another run.
   return explained.callLog === undefined || explained.digest === result.digest
     ? explained

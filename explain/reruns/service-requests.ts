@@ -3,7 +3,6 @@ import { run, type RunOptions, type RunResult, type Scenario } from '../../sim/i
 import { withCallLog, type StackFocus } from '../../programs/os/base/explained.ts';
 import { hasPrograms } from '../base/programs.ts';
 import { repeatRecorded } from './repeat-run.ts';
-import { locatedWarnings } from '../calls/sources.ts';
 
 /** Runs a scenario and records `serviceRequests` and `callLog`. By default, it keeps no trace rows. */
 export const runExplained = (scenario: Scenario, options: RunOptions, focus?: StackFocus): RunResult =>
@@ -15,11 +14,9 @@ export const runExplained = (scenario: Scenario, options: RunOptions, focus?: St
  */
 export function withServiceRequests(result: RunResult, scenario: Scenario, recorded: RunResult | undefined): RunResult {
   const { serviceRequests, callLog, digest } =
-    recorded ??
-    (needsExplanation(result) || (result.routeWarnings && !result.callLog) ? repeatRecorded(result, scenario) : result);
+    recorded ?? (needsExplanation(result) ? repeatRecorded(result, scenario) : result);
   if (digest !== result.digest) return result;
-  const explained = { ...result, ...(serviceRequests && { serviceRequests }), ...(callLog && { callLog }) };
-  return result.routeWarnings ? { ...explained, routeWarnings: locatedWarnings(explained) } : explained;
+  return { ...result, ...(serviceRequests && { serviceRequests }), ...(callLog && { callLog }) };
 }
 
 const needsExplanation = (result: RunResult): boolean =>

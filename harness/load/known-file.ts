@@ -1,7 +1,7 @@
 /** Finds and reads the file in which a project lists its known findings. */
 import { isSeq, parseDocument, type Node } from 'yaml';
 import { dataOfYaml } from '../../models/base/yaml-data.ts';
-import type { WarningPolicy } from '../../sim/base/warning.ts';
+import type { WarningPolicy } from '../../sim/base/diagnostics/warning.ts';
 import type { NemesisNode } from '../../sim/faults/nemesis/topology.ts';
 import {
   isKnownWarning,
@@ -11,7 +11,7 @@ import {
   type KnownSummary,
   type KnownWarning,
 } from '../../sim/search/known/known-finding.ts';
-import { withBundledNames } from '../../sim/migration/index.ts';
+import { migrateAccepted, withBundledNames } from '../../sim/migration/index.ts';
 import { selectKnown } from '../../sim/search/known/select.ts';
 import { readText } from '../host/files.ts';
 import { isBundled, type LoadedScenario } from './loaded-scenario.ts';
@@ -47,7 +47,9 @@ export function parseKnownFile(given: string, path: string): KnownFile {
   return {
     path,
     entries: parseKnownFindings(Array.isArray(data) ? findings.map(({ value }) => value) : data, path, placeOf),
-    warnings: all.flatMap(({ value, place }) => (isKnownWarning(value) ? parseKnownWarning(value, place) : [])),
+    warnings: all.flatMap(({ value, place }) =>
+      isKnownWarning(value) ? migrateAccepted(parseKnownWarning(value, place)) : [],
+    ),
     placeOf,
   };
 }

@@ -100,10 +100,7 @@ function writePage(
     finding: at === undefined ? finding : { ...finding, at },
     replayCommand,
     steps: result.evidence === undefined ? stepRows(result) : [],
-    evidence: [
-      ...(result.diagnostics.some(({ code }) => code === 'varied-timing') ? [VARIED_TIMING_ROW] : []),
-      ...evidenceLines(result, verdict),
-    ],
+    evidence: [...(result.hasVariedTiming ? [VARIED_TIMING_ROW] : []), ...evidenceLines(result, verdict)],
     runsByPurpose: counter.counts,
     page,
     pagePath: join(folder, page),

@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
 import { ConfigError, readParams, topologyOf, type Scenario, nemesisOf, type Trial } from '../../sim/index.ts';
+import { watchSharedMemory } from '../../sim/run/reject-shared-memory.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { withWorld } from '../../sim/run/with-world.ts';
 import { Coordinator, secondaryChecksOf } from '../../sim/search/coordinator.ts';
@@ -26,7 +27,7 @@ import { ResultFiles, type KeptFinding } from './result-files.ts';
 import { readSavedRepros } from './saved-repros.ts';
 import { withPage } from './finding-report.ts';
 import { RunObserver } from './run-observer.ts';
-import { warningKey, type WarningPolicy } from '../../sim/base/warning.ts';
+import { warningKey, type WarningPolicy } from '../../sim/base/diagnostics/warning.ts';
 import { acceptingKeys } from '../load/accepting.ts';
 import { entryOf, searchFileOf, withReportRuns, type SearchEnd } from './search-results.ts';
 import { DivergenceWatch } from './divergence-watch.ts';
@@ -85,6 +86,7 @@ export function planInProcess(given: Scenario, args: InProcessArguments): InProc
 export function searchInProcess(plan: InProcessPlan, replayOf: (path: string) => string): SearchEntry {
   const { one, out, params, policy } = plan;
   const observer = new RunObserver();
+  watchSharedMemory(one.scenario);
   const end = withHostWrappers(() => drive(plan, observer));
   const file = withMismatches(searchFileOf(end, plan, out));
   const name = `${searchName(plan)}.search`;

@@ -1,13 +1,14 @@
 /** Collects what the runs of one task use and warn about, including pilot runs and runs that end with an error. */
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { setUpWarnings } from '../../sim/check/core/set-up-problems.ts';
 import type { World } from '../../sim/internal.ts';
+import { judge } from '../../sim/run/judge.ts';
 import type { Uses } from '../load/uses.ts';
 
 /** What the runs of a task have shown besides their verdicts. Empty fields are absent. */
 export interface Observed {
   readonly uses?: Uses;
-  /** The warnings about the scenario's set-up, such as unknown host names. */
+  /** The advice about the scenario's set-up, and its accepted gaps. The other gaps have verdicts. */
   readonly warnings?: readonly Warning[];
 }
 
@@ -20,7 +21,7 @@ export class RunObserver {
   follow(world: World): void {
     world.cleanUps.push(() => {
       for (const [name, version] of world.uses) this.uses.set(name, version);
-      for (const warning of setUpWarnings(world)) this.warn(warning);
+      for (const warning of judge([], setUpWarnings(world), world).warnings) this.warn(warning);
     });
   }
 

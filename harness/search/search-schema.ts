@@ -55,12 +55,11 @@ const sessions = v.object({
 });
 
 const routeWarning = v.object({
-  code: v.picklist(['server-error', 'partial-write', 'lost-resource']),
+  code: v.string(),
   subject: v.string(),
   message: v.string(),
-  source: v.object({ operations: v.optional(v.array(count)), call: v.optional(v.string()) }),
+  violates: v.optional(v.object({ check: v.string(), ways: v.array(v.string()) })),
   isExplored: v.optional(v.literal(true)),
-  isProvoked: v.optional(v.literal(true)),
   index: count,
   seed: v.string(),
 });
@@ -271,7 +270,6 @@ export const experimentOutcome = v.object({
   report: v.optional(
     v.object({
       batches: v.array(v.object({ oracle, routes: texts, task: experimentSchema })),
-      warningsOnly: v.array(oracle),
       executions: count,
       interleavings: v.optional(count),
       writes: v.optional(texts),
@@ -287,6 +285,7 @@ export const experimentOutcome = v.object({
           violation: v.optional(violation),
           ...difference,
           isHarmless: v.optional(v.literal(true)),
+          isAccepted: v.optional(v.literal(true)),
           proof: experimentSchema,
         }),
       ),

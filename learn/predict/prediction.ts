@@ -60,15 +60,7 @@ export interface CurvePoint {
 }
 
 export interface PredictionWarning {
-  readonly code:
-    | 'undetermined'
-    | 'collapse'
-    | 'saturated'
-    | 'near-saturation'
-    | 'peak'
-    | 'replay-disagrees'
-    | 'shortened'
-    | 'faults';
+  readonly code: 'undetermined' | 'collapse' | 'saturated' | 'replay-disagrees' | 'faults';
   readonly message: string;
 }
 

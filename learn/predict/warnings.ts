@@ -30,13 +30,16 @@ function saturationWarning({ component, utilisation }: Saturation, peak: number)
     const state = `${value > NEAR_SATURATION ? 'is' : 'may be'} near saturation, at up to ${percent(high)} utilisation`;
     const beyond = high >= 1 ? ', and above 100 % latency grows without bound' : '';
     return {
-      code: 'near-saturation',
+      code: 'saturated',
       message: `${component} ${state}. Small errors in the design grow large there${beyond}`,
     };
   }
   if (high * peak <= NEAR_SATURATION) return [];
   const state = `reaches up to ${percent(high * peak)} utilisation at the peak rate`;
-  return { code: 'peak', message: `${component} ${state}, where small errors grow large. The table shows the mean` };
+  return {
+    code: 'saturated',
+    message: `${component} ${state}, where small errors grow large. The table shows the mean`,
+  };
 }
 
 function replayWarning(rows: readonly PredictedRow[]): readonly PredictionWarning[] {
@@ -103,7 +106,7 @@ export function warningsOf(design: Design, simulated: Design, findings: Findings
     const short = durationText(simulated.run);
     const full = durationText(design.run);
     const message = `each run lasts ${short} instead of ${full} to save time, which widens the ranges. For the full length, use orrery predict --param duration=${full}`;
-    warnings.push({ code: 'shortened', message });
+    warnings.push({ code: 'undetermined', message });
   }
   if (isDisturbed(design)) {
     const message =

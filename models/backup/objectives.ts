@@ -2,7 +2,7 @@
  * Checks for the two disaster recovery objectives: the recovery point objective (RPO) and the recovery time objective
  * (RTO).
  */
-import { undecided, unevaluated } from '../../sim/base/undecided.ts';
+import { undecided, unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import {
   checkOptions,
   durationText,

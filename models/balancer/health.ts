@@ -131,12 +131,12 @@ export interface ActiveHealth {
 
 const PASSIVE_OPTIONS: OptionFields<PassiveHealth> = {
   failures: true,
-  countRejections: true,
+  countRejections: 'true or false',
   ejectFor: true,
   maxEjectFor: true,
   maxEjected: true,
-  alwaysEjectOne: true,
-  likeEnvoy: true,
+  alwaysEjectOne: 'true or false',
+  likeEnvoy: 'true or false',
   interval: true,
   successRate: true,
 };
@@ -146,7 +146,7 @@ const ACTIVE_OPTIONS: OptionFields<ActiveHealth> = {
   timeout: true,
   down: true,
   up: true,
-  endsEjection: true,
+  endsEjection: 'true or false',
   message: true,
 };
 

@@ -1,5 +1,5 @@
 /** The options of a load balancer. */
-import { type OptionFields, type Duration, type NodeRef } from '../../sim/internal.ts';
+import { ConfigError, type OptionFields, type Duration, type NodeRef } from '../../sim/internal.ts';
 import type { RetryOn } from '../base/retry-on.ts';
 import type { AffinityOptions } from './affinity.ts';
 import type { ActiveHealth, PassiveHealth } from './health.ts';
@@ -45,7 +45,8 @@ export interface LoadBalancerOptions<P, S> {
   /**
    * The failures that are retried. Each value includes those before it: `unreachable` (the backend is not serving),
    * `rejections`, `read errors` (the code `error` in response to a read) and `errors`, which are all definite. `timeouts` adds
-   * the timeouts and resets of requests with `op: 'read'`, and `write timeouts` those of all requests.
+   * the timeouts and resets of requests with `op: 'read'`, and `write timeouts` those of all requests. For
+   * requests without an `op`, list `idempotent` instead.
    * @defaultValue `'errors'`
    */
   readonly retryOn?: RetryOn | 'timeouts' | 'write timeouts';
@@ -56,7 +57,8 @@ export interface LoadBalancerOptions<P, S> {
    */
   readonly finalCodes?: readonly string[];
   /**
-   * The messages that are safe to apply twice, and are therefore also retried after a timeout or a reset.
+   * The messages that are safe to apply twice, and are therefore also retried after a timeout or a reset. The
+   * message of an HTTP request is its method, in any case.
    * @defaultValue None.
    */
   readonly idempotent?: readonly (keyof P & string)[];
@@ -160,12 +162,20 @@ export const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, neve
   affinity: true,
   passive: true,
   active: true,
-  discovery: true,
+  discovery: 'true or false',
   slowStart: true,
   panic: true,
-  failOpen: true,
+  failOpen: 'true or false',
   tls: true,
   cached: true,
   vrrp: true,
   role: true,
 };
+
+const HTTP_METHOD = /^(get|head|options|put|delete|post|patch)$/i;
+
+/** Returns the messages that may be repeated. That of an HTTP request is its method in upper case. */
+export function idempotentOf({ idempotent = [] }: { readonly idempotent?: readonly string[] }): ReadonlySet<string> {
+  if (!Array.isArray(idempotent)) throw new ConfigError('balancer.idempotent', idempotent, 'a list of messages');
+  return new Set(idempotent.flatMap((name) => (HTTP_METHOD.test(name) ? [name, name.toUpperCase()] : name)));
+}

@@ -39,9 +39,10 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
+  requireWith,
 } from '../../sim/internal.ts';
 import { resultOf } from '../base/result-of.ts';
-import { BALANCER_RETRY_ON, isRepeatedOn, isRetriedOn, type BalancerRetryOn } from '../base/retry-on.ts';
+import { BALANCER_RETRY_ON, isRepeatedOn, isRetriedOn, requireOp, type BalancerRetryOn } from '../base/retry-on.ts';
 import { succeeds } from '../base/attempt.ts';
 import { affinity, type Affinity, type StickTable } from './affinity.ts';
 import { activeRules, freshBackend, isUsable, passiveRules } from './health.ts';
@@ -53,7 +54,7 @@ import { turnsToSkip, type StaggerState } from './stagger.ts';
 import { slowStart, type SlowStart } from './slow-start.ts';
 import { TlsTerminator, type TlsSessions } from './tls.ts';
 import { VrrpRouter, type VrrpAdvertisement, type VrrpState } from './vrrp.ts';
-import { LOAD_BALANCER_OPTIONS, type LoadBalancerOptions } from './load-balancer-options.ts';
+import { idempotentOf, LOAD_BALANCER_OPTIONS, type LoadBalancerOptions } from './load-balancer-options.ts';
 
 export type { LoadBalancerOptions } from './load-balancer-options.ts';
 
@@ -176,9 +177,9 @@ class BalancerBehaviour<P, S> {
     };
     this.attempts = wholeNumber(attempts, 'balancer.attempts');
     this.retryOn = oneOf(options.retryOn ?? 'errors', BALANCER_RETRY_ON, 'balancer.retryOn');
-    const { idempotent = [] } = options;
-    if (!Array.isArray(idempotent)) throw new ConfigError('balancer.idempotent', idempotent, 'a list of messages');
-    this.idempotent = new Set<string>(idempotent as readonly string[]);
+    this.idempotent = idempotentOf(options);
+    if (!Array.isArray(options.finalCodes ?? []))
+      throw new ConfigError('balancer.finalCodes', options.finalCodes, 'a list of codes');
     this.passive = passive === false ? undefined : passiveRules(passive);
     this.active = options.active && activeRules(options.active);
     this.affinity = options.affinity && affinity(options.affinity);
@@ -247,6 +248,7 @@ class BalancerBehaviour<P, S> {
         if (isFinal) throw request.error;
         request.tried.push(chosen);
         const { retryOn } = this;
+        if (retryOn === 'timeouts' && this.idempotent.size === 0) requireOp(message, payload, error);
         const isRepeatable = error.definite || this.idempotent.has(message) || isRepeatedOn(retryOn, error, payload);
         if (!isRepeatable || !isRetriedOn(retryOn, error, payload) || !this.mayRetry(request, ctx)) throw request.error;
       }
@@ -473,6 +475,7 @@ function poolsOf<P, S>(options: LoadBalancerOptions<P, S>): readonly Pool[] {
   const fallback = oneOf(options.fallback ?? 'none', ['none', 'any', 'others'], 'balancer.fallback');
   if ((pools === undefined) !== (poolOf === undefined))
     throw new ConfigError('balancer.poolOf', poolOf, 'a function if pools is given, and nothing otherwise');
+  requireWith(options, 'fallback', 'pools', 'balancer');
   const all: Pool = { name: '', members: backends.map((_, index) => index) };
   if (pools === undefined) return [all];
   if (Object.hasOwn(pools, '')) throw new ConfigError('balancer.pools', '', 'non-empty pool names');

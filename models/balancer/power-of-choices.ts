@@ -24,7 +24,7 @@ export interface PowerOfChoicesOptions {
   readonly weighted?: boolean;
 }
 
-const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices: true, weighted: true };
+const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices: true, weighted: 'true or false' };
 
 /**
  * Creates a "power of two choices" load balancing policy, which picks the less loaded of two random backends.

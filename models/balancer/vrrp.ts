@@ -44,7 +44,7 @@ const VRRP_OPTIONS: OptionFields<VrrpOptions> = {
   peers: 'a list of at least one other router',
   priority: true,
   interval: true,
-  preempt: true,
+  preempt: 'true or false',
 };
 
 export interface VrrpState {

@@ -1,5 +1,5 @@
 /** The failures after which a proxy sends a request to another backend. */
-import { isPassedOn, type CallError } from '../../sim/internal.ts';
+import { isPassedOn, SetUpError, type CallError } from '../../sim/internal.ts';
 import type { ComponentRequest } from './component-request.ts';
 
 /** Each value includes those before it. */
@@ -35,4 +35,12 @@ export function isRepeatedOn(retryOn: BalancerRetryOn, { kind }: CallError, requ
   return (
     (kind === 'timeout' || kind === 'reset') && (retryOn === 'write timeouts' || (retryOn === 'timeouts' && isRead))
   );
+}
+
+/** @throws ConfigError if `retryOn: 'timeouts'` cannot tell whether a request without a response is a read. */
+export function requireOp(message: string, request: unknown, { kind, definite }: CallError): void {
+  const isUnanswered = !definite && (kind === 'timeout' || kind === 'reset');
+  if (!isUnanswered || (request as Partial<ComponentRequest> | undefined)?.op !== undefined) return;
+  const expected = `a list of the messages that are safe to repeat, such as ['${message}']: retryOn 'timeouts' repeats only reads, and no field op says whether ${message} is one`;
+  throw new SetUpError('balancer.idempotent', undefined, expected);
 }

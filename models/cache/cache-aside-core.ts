@@ -58,7 +58,7 @@ export interface AsideOptions {
 export const ASIDE_OPTIONS: OptionFields<AsideOptions> = {
   tier: 'a tier, such as singleCache(…)',
   onWrite: true,
-  strict: true,
+  strict: 'true or false',
   cacheTimeout: true,
   poll: true,
   maxWait: true,

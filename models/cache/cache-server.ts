@@ -33,6 +33,7 @@ import {
   type Flow,
   type Micros,
   type Sampler,
+  requireWith,
 } from '../../sim/internal.ts';
 import { UNKNOWN_VALUE, type ComponentProtocol, type ComponentRequest } from '../base/component-request.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
@@ -136,6 +137,7 @@ export interface CacheServerState<S> {
  */
 export function cacheServer<S>(options: CacheServerOptions<S>): Actor<CacheServerState<S>, CacheServerProtocol> {
   checkOptions(options, CACHE_SERVER_OPTIONS, 'cacheServer');
+  requireWith(options, 'tokenFor', 'tokens', 'cacheServer');
   const behaviour = new CacheServerBehaviour(options);
   const service =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cacheServer.serviceTime');

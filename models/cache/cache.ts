@@ -120,7 +120,7 @@ const CACHE_OPTIONS: OptionFields<CacheOptions<never>> = {
   policy: 'an eviction policy, such as lru()',
   refresh: true,
   onWrite: true,
-  fillGuard: true,
+  fillGuard: 'true or false',
   feed: true,
   warm: true,
   serviceTime: true,

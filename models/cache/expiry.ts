@@ -34,7 +34,12 @@ export interface ExpiryOptions {
   readonly clock?: 'monotonic' | 'wall';
 }
 
-export const EXPIRY_OPTIONS: OptionFields<ExpiryOptions> = { ttl: true, jitter: true, renewOnHit: true, clock: true };
+export const EXPIRY_OPTIONS: OptionFields<ExpiryOptions> = {
+  ttl: true,
+  jitter: true,
+  renewOnHit: 'true or false',
+  clock: true,
+};
 
 /** Computes expiry times from a TTL with optional jitter. Holds configuration only, no simulation state. */
 export class Expiry {

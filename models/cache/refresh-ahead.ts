@@ -19,7 +19,7 @@ export interface RefreshAheadOptions {
   readonly shares?: boolean;
 }
 
-const REFRESH_AHEAD_OPTIONS: OptionFields<RefreshAheadOptions> = { after: true, shares: true };
+const REFRESH_AHEAD_OPTIONS: OptionFields<RefreshAheadOptions> = { after: true, shares: 'true or false' };
 
 /**
  * Creates a refresh-ahead policy, which reloads a value in the background before its TTL ends.

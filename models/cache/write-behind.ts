@@ -105,7 +105,7 @@ const WRITE_BEHIND_OPTIONS: OptionFields<WriteBehindOptions<never>> = {
   via: true,
   capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
-  journal: true,
+  journal: 'true or false',
   every: true,
   batch: true,
   maxDirty: true,

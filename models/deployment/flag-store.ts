@@ -27,7 +27,7 @@ const OPTIONS: OptionFields<FlagStoreOptions> = { flags: 'the initial flags, by 
 const SWITCH: OptionFields<FlagSwitch> = {
   at: 'the time of the change',
   flag: 'a flag of the store',
-  isOn: 'true or false',
+  isOn: 'a boolean',
 };
 
 export interface FlagProtocol {

@@ -57,6 +57,8 @@ export interface EventStoreState {
   logged: number;
   /** Whether an fsync has failed. The store then rejects requests until it restarts. */
   broken: boolean;
+  /** Set while the log has records that a killed process had not synced. A power loss can still undo them. */
+  hasUnsyncedLog?: true;
 }
 
 /** The ids and positions of a stream's events, indexed by version. */
@@ -92,7 +94,10 @@ export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreSta
     vocabulary: { messages: { append: 'append[ to {stream}]', follow: 'poll for events' } },
     init: () => booted([]),
     recover: (disk) => booted(LOG.recovered(disk)),
-    start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
+    start(state, ctx) {
+      if (ctx.disk.unsynced > 0) state.hasUnsyncedLog = true;
+      LOG.cut(ctx.disk, state.logged);
+    },
     on: {
       read(state, { stream, from = 0 }, ctx) {
         if (state.broken) throw broken(ctx);
@@ -123,6 +128,13 @@ function booted(records: readonly AppendRecord[]): EventStoreState {
   // A subscriber only sees a gap below a committed event, so continuing after the last event never reuses a known gap.
   state.next = state.last + 1;
   return state;
+}
+
+/** No subscriber or writer may rely on a recovered event before it is durable. */
+function* syncRecoveredLog(ctx: StoreContext): Flow {
+  if (ctx.state.hasUnsyncedLog !== true) return;
+  yield* logSynced(ctx, 'broken');
+  ctx.update((state) => delete state.hasUnsyncedLog);
 }
 
 function show(state: EventStoreState, events: readonly StoredEvent[]): void {
@@ -181,6 +193,7 @@ class Appender {
     const problem = problemOf(asked);
     if (problem !== undefined) throw reject('bad-append', problem);
     const { stream, events } = asked;
+    yield* syncRecoveredLog(ctx);
     // Check the version before taking positions, so that only an append that loses a race leaves a gap.
     const known = this.storedBefore(asked, ctx);
     if (known !== undefined) return known;
@@ -302,6 +315,7 @@ function* follow(
   ] as const)
     if (!(value >= least))
       throw reject('bad-follow', `${field}: got ${JSON.stringify(value)}, expected a number of at least ${least}`);
+  yield* syncRecoveredLog(ctx);
   const found = (): StoredEvent[] => {
     const { state } = ctx;
     if (state.broken) throw broken(ctx);

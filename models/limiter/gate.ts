@@ -88,7 +88,7 @@ export const GATE_OPTIONS: OptionFields<GateOptions<never>> = {
   timeout: true,
   soft: true,
   enqueue: true,
-  headers: true,
+  headers: 'true or false',
   role: true,
 };
 

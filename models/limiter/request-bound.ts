@@ -7,7 +7,7 @@
  *
  * Intervals are measured in true time, so the check catches a limiter whose fast clock shortens its windows.
  */
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import { NEVER, checkOptions, durationText, instantText, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Check, Duration, Micros, Operation, RunView } from '../../sim/index.ts';
 import { groupBy } from '../../sim/base/collections.ts';

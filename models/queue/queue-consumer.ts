@@ -96,7 +96,7 @@ export interface ConsumerOptions {
 const CONSUMER_OPTIONS: OptionFields<ConsumerOptions> = {
   broker: 'a workQueue node',
   work: true,
-  idempotent: true,
+  idempotent: 'true or false',
   store: true,
   extendEvery: true,
   poison: true,

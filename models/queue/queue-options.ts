@@ -13,6 +13,7 @@ import {
   type NodeRef,
   type OptionFields,
   type Sampler,
+  requireWith,
 } from '../../sim/internal.ts';
 import { clockOf, type ClockName } from '../base/clock-option.ts';
 import { QueueDelay } from './queue-delay.ts';
@@ -105,12 +106,12 @@ const WORK_QUEUE_OPTIONS: OptionFields<WorkQueueOptions> = {
   clock: true,
   maxAttempts: true,
   deadLetterQueue: true,
-  priorities: true,
-  ordered: true,
+  priorities: 'true or false',
+  ordered: 'true or false',
   capacity: true,
   fullWait: true,
   dedupeWindow: true,
-  deduplication: true,
+  deduplication: 'true or false',
   serviceTime: true,
 };
 
@@ -157,6 +158,8 @@ export function settingsOf(options: WorkQueueOptions): Settings {
     );
   const groupEvery = parsePeriod(options.groupEvery ?? '10ms', 'workQueue.groupEvery');
   const fullWait = parseDuration(options.fullWait ?? 0, 'workQueue.fullWait');
+  requireWith(options, 'groupEvery', 'fsync', 'workQueue');
+  requireWith(options, 'fullWait', 'capacity', 'workQueue');
   const serviceTime =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'workQueue.serviceTime');
   const limits = { maxAttempts, capacity, dedupeWindow, deduplication, visibilityTimeout, clock, fullWait };

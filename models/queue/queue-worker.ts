@@ -104,7 +104,7 @@ const QUEUE_WORKER_OPTIONS: OptionFields<QueueWorkerOptions> = {
   queue: true,
   serviceTime: true,
   calls: true,
-  reads: true,
+  reads: 'true or false',
   concurrency: true,
   wait: true,
   pause: true,

@@ -30,7 +30,7 @@ export interface ScalableWorkerOptions<S> {
 
 const OPTIONS: OptionFields<ScalableWorkerOptions<never>> = {
   worker: 'an actor, such as queueWorker(…)',
-  running: true,
+  running: 'true or false',
   startUp: true,
 };
 

@@ -61,7 +61,7 @@ export interface RegisterReplicaOptions {
   readonly fsync?: boolean;
 }
 
-const REGISTER_REPLICA_OPTIONS: OptionFields<RegisterReplicaOptions> = { fsync: true };
+const REGISTER_REPLICA_OPTIONS: OptionFields<RegisterReplicaOptions> = { fsync: 'true or false' };
 
 const FILE = 'cells';
 

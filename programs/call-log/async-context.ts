@@ -106,7 +106,6 @@ export class AsyncContext implements AsyncTracker {
   capture(): Context {
     const { current, sources } = this;
     if (this.now() > (this.focus?.until ?? Infinity)) return { ...current, stack: undefined };
-    if (this.focus?.operations?.has(current.parent?.data.operation ?? -1) === false) return current;
     return sources === undefined ? current : { ...current, stack: new AsyncStack(sources, current.stack) };
   }
 

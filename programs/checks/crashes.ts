@@ -2,9 +2,9 @@
 import { groupBy } from '../../sim/base/collections.ts';
 import { CONNECTION_ERROR } from '../../sim/base/connection-errors.ts';
 import type { RouteWarning } from '../../sim/check/core/default-checks.ts';
+import type { Witness } from '../../sim/internal.ts';
 import type { ProgramExit } from '../os/machine/exit-log.ts';
 import { hasSessions, linkName, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
-import type { CheckSettings } from './options.ts';
 import { serverHeardAt } from './open-calls.ts';
 import { endOf, exchangesOf } from './session-requests.ts';
 
@@ -40,7 +40,7 @@ function failureOf(name: string, { at, code, error }: ProgramExit): Problem {
   };
 }
 
-export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
+export function findCrash(run: EndedRun): Finding {
   const { now, firstFaultAt = Infinity } = run.view;
   const programs = programsOf(run);
   // A gap and a failed start-up have verdicts of their own.
@@ -52,8 +52,8 @@ export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
   const crashes = tested.flatMap(({ name, exits }) =>
     (hasSessions(run) ? exits.crashesInService : exits.crashes).map((exit) => crashOf(run, name, exit)),
   );
-  // After a fault, exiting is a way to recover. Other scenarios may check the exit codes of their scripts themselves.
-  for (const { name, exits } of hasSessions(run) || settings.crashes === true ? tested : [])
+  // After a fault, exiting is a way to recover.
+  for (const { name, exits } of tested)
     for (const exit of exits.failures) if (exit.at < firstFaultAt) crashes.push(failureOf(name, exit));
   const isObserved =
     tested.length > 0 && tested.length === programs.length && tested.every(({ exits }) => exits.crashes.length === 0);
@@ -63,21 +63,13 @@ export function findCrash(run: EndedRun, settings: CheckSettings): Finding {
   return isObserved ? 'no process ended with an uncaught error' : undefined;
 }
 
-/**
- * A search drops the verdicts of its exploration, and may never repeat the request. Each crash there becomes a warning
- * about the route of the last request before it, unless the program is a job or a worker, which gets no requests.
- */
-export function explorationWarnings(run: EndedRun, crashes: readonly Problem[]): RouteWarning[] {
-  const { world } = run;
-  if (world.sequences !== 'explore') return [];
-  return crashes.flatMap((crash): RouteWarning[] => {
-    const last = exchangesOf(world).findLast(({ start }) => start <= crash.at);
-    if (last === undefined) return [];
-    const program = programsOf(run).find(({ name }) => crash.nodes?.includes(name));
-    if (program && ![...program.exits.crashes, ...program.exits.failures].some(({ hasListened }) => hasListened))
-      return [{ code: 'server-error', subject: program.name, message: crash.sentence, source: {} }];
-    const { route } = last.request;
-    const message = `${endOf(last) < crash.at ? 'after' : 'during'} ${route}, ${crash.sentence}`;
-    return [{ code: 'server-error', subject: route, message, source: {} }];
-  });
+/** Attributes a crash to the route of the last request before it, unless the program is a job or a worker, which gets no requests. */
+export function onLastRoute(run: EndedRun, { at, nodes: [name = ''] = [], sentence }: Witness): RouteWarning {
+  const last = exchangesOf(run.world).findLast(({ start }) => start <= at);
+  const { crashes = [], failures = [] } = run.cluster.running.get(name)?.exits ?? {};
+  if (last === undefined || ![...crashes, ...failures].some(({ hasListened }) => hasListened))
+    return { code: 'server-error', subject: name, message: sentence };
+  const { route } = last.request;
+  const message = `${endOf(last) < at ? 'after' : 'during'} ${route}, ${sentence}`;
+  return { code: 'server-error', subject: route, message };
 }

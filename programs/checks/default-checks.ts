@@ -1,16 +1,19 @@
 /** The checks that apply to all programs. They read the machines when the run has ended, and so never change it. */
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic, type Diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
+import { exceptionFor, intendedLine } from '../../sim/base/diagnostics/exceptions.ts';
+import { onePerSubject } from '../../sim/base/diagnostics/warning.ts';
 import {
   DEFAULT_CHECKS,
+  type DefaultChecks,
   type HasDefaultChecks,
-  type Novelty,
   type RouteWarning,
 } from '../../sim/check/core/default-checks.ts';
+import { verdictOnProblems, type DefaultProblem } from '../../sim/check/core/default-problems.ts';
 import type { Verdict, World } from '../../sim/internal.ts';
 import { experimentRunOf } from '../differential/engine.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
 import { followClients } from './clients.ts';
-import { explorationWarnings, findCrash } from './crashes.ts';
+import { findCrash, onLastRoute } from './crashes.ts';
 import { hasSessions, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { experimentSettingsFrom, proofVerdicts } from './experiments.ts';
 import { findHang } from './hangs.ts';
@@ -25,9 +28,10 @@ type Option = Exclude<keyof CheckSettings, 'within' | 'ignore'>;
 
 interface DefaultCheck extends Pick<Verdict, 'check' | 'kind'> {
   readonly option: Option;
-  readonly find: (run: EndedRun, settings: CheckSettings) => Finding;
-  /** Set if its warnings are reported once for each route. */
-  readonly code?: RouteWarning['code'];
+  readonly find: (run: EndedRun) => Finding;
+  /** Set if an exception can name one route. */
+  readonly code?: 'server-error' | 'lost-resource';
+  readonly needsSessions?: true;
 }
 
 const CHECKS: readonly DefaultCheck[] = [
@@ -35,16 +39,20 @@ const CHECKS: readonly DefaultCheck[] = [
   { option: 'hangs', check: 'no call waits forever', kind: 'eventually', find: findHang },
   { option: 'leaks', check: 'nothing is left behind', kind: 'eventually', find: findLeak },
   { option: 'progress', check: 'progress resumes after the faults', kind: 'eventually', find: findStall },
-];
-
-const SESSION_CHECKS: readonly DefaultCheck[] = [
-  { option: 'routes', check: 'routes work again after the faults', kind: 'eventually', find: findBrokenRoute },
+  {
+    option: 'routes',
+    check: 'routes work again after the faults',
+    kind: 'eventually',
+    find: findBrokenRoute,
+    needsSessions: true,
+  },
   {
     option: 'resources',
     check: 'created resources can be read',
     kind: 'eventually',
     find: findLostResources,
     code: 'lost-resource',
+    needsSessions: true,
   },
   {
     option: 'serverErrors',
@@ -62,53 +70,49 @@ const CAUSES: readonly Option[] = ['hangs', 'leaks'];
 const wayOf = ({ kind, subject }: Pick<Problem, 'kind' | 'subject'>): string =>
   subject === undefined ? kind : `${kind}: ${subject}`;
 
-const waysOf = (problem: Problem): string[] => [problem, problem.formerly ?? []].flat().map(wayOf);
-
-function violation(problem: Problem, all: readonly Problem[]): Pick<Verdict, 'status' | 'message' | 'witness'> {
-  const { kind, isWarning: _, isProvoked: __, formerly: ___, ...rest } = problem;
-  const witness = { operations: [], ...rest, facts: { kind }, problems: all.map(waysOf) };
-  return { status: 'violated', message: witness.sentence, witness };
+function described({ option, code }: DefaultCheck, problem: Problem): DefaultProblem {
+  const { kind, formerly, ...evidence } = problem;
+  const identity = code ? { code, subject: problem.subject ?? '' } : { code: 'default-check', subject: option };
+  const line = code ? intendedLine([identity]) : `defaultChecks: { ${option}: false }`;
+  return {
+    ...identity,
+    witness: { operations: [], ...evidence, facts: { kind }, exception: `If that is intended, add ${line}` },
+    ways: [problem, formerly ?? []].flat().map(wayOf),
+  };
 }
 
 export function defaultChecks(world: World, cluster: ProgramWorld, settings: CheckSettings): HasDefaultChecks {
   const clients = followClients(world);
   if (world.experiment !== undefined) experimentRunOf(world).settings = experimentSettingsFrom(settings);
-  const warnings: Warning[] = [];
+  const { exceptions } = world;
+  const warnings: Diagnostic[] = [];
   const routeWarnings: RouteWarning[] = [];
-  const search: HasDefaultChecks[typeof DEFAULT_CHECKS]['search'] = {};
+  const search: DefaultChecks['search'] = {};
 
-  function warn(
-    { option, code }: DefaultCheck,
-    { sentence, subject = '', source = {}, isWarning, isProvoked }: Problem,
-  ): void {
-    const advice = ` (in the options of machines(), defaultChecks: { ${option}: true } makes this a failure, and false hides it)`;
-    if (code === undefined) warnings.push(warning('default-check', option, sentence + (isWarning ? '' : advice)));
-    else if (!routeWarnings.some((one) => one.code === code && one.subject === subject))
-      routeWarnings.push({ code, subject, message: sentence, source, ...(isProvoked && { isProvoked }) });
+  /** Keeps the accepted problems for the report, and those of an exploration for its search, which drops the verdicts. */
+  function keep(run: EndedRun, { check, option, code }: DefaultCheck, problem: DefaultProblem): void {
+    const { subject, witness, ways } = problem;
+    const exception = exceptionFor(exceptions, problem);
+    if (exception === 'accepted' && code === undefined)
+      warnings.push(diagnostic('default-check', option, witness.sentence));
+    else if (exception === 'accepted' && code !== undefined)
+      routeWarnings.push({ code, subject, message: witness.sentence });
+    else if (exception === undefined && world.sequences === 'explore') {
+      const crash = option === 'crashes' ? onLastRoute(run, witness) : undefined;
+      const own = code === undefined ? crash : { code, subject, message: witness.sentence };
+      if (own !== undefined && exceptionFor(exceptions, own) !== 'intended')
+        routeWarnings.push({ ...own, violates: { check, ways } });
+    }
   }
 
-  function evaluate(run: EndedRun, one: DefaultCheck, isDefault: boolean): Verdict | undefined {
-    const { option, check, kind, find } = one;
-    const finding = settings[option] === false ? undefined : find(run, settings);
-    const isCheck = settings[option] ?? (isDefault && option !== 'serverErrors');
-    if (typeof finding === 'string')
-      return isCheck ? { check, id: check, kind, status: 'held', message: finding } : undefined;
-    const problems = [finding ?? []].flat();
-    if (option === 'crashes') routeWarnings.push(...explorationWarnings(run, problems));
-    const failures = problems.filter(({ isWarning }) => isCheck && !isWarning);
-    const hasFaults = run.view.firstFaultAt !== undefined;
-    const failuresThatAre = (novelty: Novelty): Problem[] =>
-      failures.filter((problem) => (search.noveltyOf?.(check, waysOf(problem), hasFaults) ?? 'new') === novelty);
-    const fresh = failuresThatAre('new');
-    const failure = fresh[0] ?? failuresThatAre('depends on faults')[0] ?? failures[0];
-    // A verdict has one witness, so the other crashes of the run are warnings until that one is fixed or accepted.
-    if (option === 'crashes')
-      for (const problem of isCheck ? fresh.slice(1) : problems)
-        warn(one, { ...problem, ...(isCheck && { isWarning: true }) });
-    else
-      for (const problem of one.code === undefined ? problems.slice(0, 1) : problems)
-        if (failure === undefined || problem.subject !== failure.subject) warn(one, problem);
-    return failure && { check, id: check, kind, ...violation(failure, failures) };
+  function evaluate(run: EndedRun, one: DefaultCheck): Verdict | undefined {
+    const { check, kind, find } = one;
+    const finding = find(run);
+    if (typeof finding === 'string') return { check, id: check, kind, status: 'held', message: finding };
+    const problems = [finding ?? []].flat().map((problem) => described(one, problem));
+    if (problems.length === 0) return undefined;
+    for (const problem of one.code === undefined ? problems : onePerSubject(problems)) keep(run, one, problem);
+    return verdictOnProblems(one, problems, { search, exceptions, hasFaults: run.view.firstFaultAt !== undefined });
   }
 
   return {
@@ -116,7 +120,7 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
       warnings,
       routeWarnings,
       search,
-      finish(view, hasOwnChecks, repeat) {
+      finish(view, repeat) {
         if (world.experiment !== undefined) return proofVerdicts(world, repeat);
         let baseline: ReturnType<typeof repeat>;
         const run = {
@@ -127,9 +131,11 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
           faultless: () => (baseline ??= repeat()),
           clients,
         };
-        const isJudged = hasSessions(run) && [...cluster.running.values()].every(({ gap }) => gap === undefined);
-        const checks = [...CHECKS, ...(isJudged ? SESSION_CHECKS : [])];
-        const verdicts = new Map(checks.map((one) => [one.option, evaluate(run, one, !hasOwnChecks)]));
+        const checksSessions = hasSessions(run) && [...cluster.running.values()].every(({ gap }) => gap === undefined);
+        const checks = CHECKS.filter(
+          ({ option, needsSessions }) => settings[option] !== false && (checksSessions || !needsSessions),
+        );
+        const verdicts = new Map(checks.map((one) => [one.option, evaluate(run, one)]));
         const isViolated = (option: Option): boolean => verdicts.get(option)?.status === 'violated';
         if (isViolated('routes') && CAUSES.some(isViolated)) verdicts.delete('routes');
         return [...verdicts.values()].flatMap((verdict) => verdict ?? []);

@@ -18,7 +18,7 @@ export interface EndedRun {
 }
 
 export interface Problem extends Pick<Witness, 'subject' | 'source'> {
-  /** It has no times or ports, so that a search prints the same warning only once. */
+  /** It has no times or ports, so that a search lists an accepted problem only once. */
   readonly sentence: string;
   /** Distinguishes the findings of one check. */
   readonly kind: string;
@@ -27,10 +27,6 @@ export interface Problem extends Pick<Witness, 'subject' | 'source'> {
   readonly at: Micros;
   readonly nodes: readonly string[];
   readonly operations?: readonly number[];
-  /** Set if it never fails the run. */
-  readonly isWarning?: true;
-  /** Set if only duplicates, made-up ids or a missing host have caused it. */
-  readonly isProvoked?: true;
 }
 
 /** The violations, the message of a check that held, or undefined if the run shows neither. */

@@ -12,7 +12,6 @@ export function experimentSettingsFrom(settings: CheckSettings): ExperimentSetti
   const all = Object.keys(OPTIONS) as Oracle[];
   return {
     oracles: all.filter((oracle) => settings[OPTIONS[oracle]] !== false),
-    defaults: all.filter((oracle) => settings[OPTIONS[oracle]] === undefined),
     ignore: settings.ignore ?? [],
   };
 }

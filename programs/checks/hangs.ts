@@ -103,19 +103,10 @@ function adviceFor(wait: Outgoing & Waiting): string {
     : 'it needs a timeout or TCP keep-alive';
 }
 
-/** Names the setting that would end the wait after the run. Retransmission needs no setting, and Go's timers are unknown. */
-function lateEndOf(wait: Outgoing & Waiting): string | undefined {
-  const { keepAlive, isIdle } = wait.connection;
-  if (!isIdle) return undefined;
-  if (timersOf(wait).includes('pending')) return 'a timer that may be its timeout expires only after the run';
-  return keepAlive?.isPrompt === true
-    ? `TCP keep-alive has a delay of ${durationText(keepAlive.delay ?? 0)}`
-    : undefined;
-}
-
-function problemOf(run: EndedRun, { life, name, peer, connection }: Outgoing & Waiting, advice: string): Problem {
+function problemOf(run: EndedRun, wait: Outgoing & Waiting): Problem {
+  const { life, name, peer, connection } = wait;
   return {
-    sentence: `${life.name} still waits for the response to ${name} on a half-open connection to ${peer}; ${advice}`,
+    sentence: `${life.name} still waits for the response to ${name} on a half-open connection to ${peer}; ${adviceFor(wait)}`,
     kind: 'half-open connection',
     at: run.view.now,
     nodes: [life.name, peer],
@@ -129,12 +120,7 @@ export function findHang(run: EndedRun): Finding {
   const lost = lostWaits(run);
   const calls = lost.filter((one) => one.name !== undefined && isOld(one));
   const stuck = calls.filter((one) => timeoutOf(run, one) === 'none');
-  if (stuck.length > 0) return stuck.map((one) => problemOf(run, one, adviceFor(one)));
-  const late = calls.find(lateEndOf);
-  if (late !== undefined) {
-    const advice = `${lateEndOf(late)}, so hangs are not evaluated. Shorten it, or lengthen the run`;
-    return { ...problemOf(run, late, advice), isWarning: true };
-  }
+  if (stuck.length > 0) return stuck.map((one) => problemOf(run, one));
   // On a live connection, a long poll looks like a request that the server has forgotten.
   const isUnclear = lost.length > 0 || allOutgoing(run).some((one) => waitsOn(run, one).some(isOld));
   return isUnclear ? undefined : 'no call waits on a half-open connection';

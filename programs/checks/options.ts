@@ -8,52 +8,52 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 
-/** For each default check, `true` makes a violation fail the run, and `false` turns the check off. */
+/** The default checks apply beside those that a scenario lists. `false` turns one off. */
 export interface DefaultChecksOptions {
   /**
-   * No program dies of an uncaught error, even if a supervisor restarts it. With `true` or with sessions, no program
-   * exits with a code other than 0 between its start-up and the first fault.
-   * @defaultValue A check if the scenario has none, otherwise a warning.
+   * No program dies of an uncaught error, even if a supervisor restarts it. None exits
+   * with a code other than 0 between its start-up and the first fault.
+   * @defaultValue `true`
    */
   readonly crashes?: boolean;
   /**
    * No call waits forever on a half-open connection.
-   * @defaultValue As for `crashes`.
+   * @defaultValue `true`
    */
   readonly hangs?: boolean;
   /**
    * No transaction or lock is left behind, and connections do not keep growing.
-   * @defaultValue As for `crashes`.
+   * @defaultValue `true`
    */
   readonly leaks?: boolean;
   /**
    * Programs and clients that worked before the faults work again.
-   * @defaultValue As for `crashes`.
+   * @defaultValue `true`
    */
   readonly progress?: boolean;
   /**
    * Each route that worked for sessions before the faults works again.
-   * @defaultValue As for `crashes`.
+   * @defaultValue `true`
    */
   readonly routes?: boolean;
   /**
    * Each resource that a session created can still be read, unless it was deleted.
-   * @defaultValue As for `crashes`.
+   * @defaultValue `true`
    */
   readonly resources?: boolean;
   /**
    * A fault neither loses nor repeats an effect of a request or of its job. The experiments of a search check it.
-   * @defaultValue As for `crashes`.
+   * @defaultValue `true`
    */
   readonly partialWrites?: boolean;
   /**
    * Concurrent requests behave as if one came first. The experiments of a search check it.
-   * @defaultValue As for `crashes`.
+   * @defaultValue `true`
    */
   readonly races?: boolean;
   /**
    * A cache agrees with its source once all is quiet. The experiments of a search check it.
-   * @defaultValue As for `crashes`.
+   * @defaultValue `true`
    */
   readonly caches?: boolean;
   /**
@@ -62,8 +62,8 @@ export interface DefaultChecksOptions {
    */
   readonly ignore?: readonly string[];
   /**
-   * No session gets a 5xx response before the first fault.
-   * @defaultValue A warning for each route, also with `defaultChecks: true`.
+   * No request of an `httpLoad` gets a 5xx response before the first fault.
+   * @defaultValue `true`
    */
   readonly serverErrors?: boolean;
   /**

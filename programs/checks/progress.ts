@@ -1,15 +1,7 @@
 /** Finds programs and clients that worked before the faults, and no longer do. */
 import { clientNodeOf, type Micros, type Operation } from '../../sim/index.ts';
 import type { Client } from './clients.ts';
-import {
-  hasSessions,
-  hasSettled,
-  isRunning,
-  programsOf,
-  type EndedRun,
-  type Finding,
-  type Problem,
-} from './ended-run.ts';
+import { hasSettled, isRunning, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { awaitsTimeout } from './hangs.ts';
 import { ignoresWork } from './silence.ts';
 import { sessionLogsOf } from '../clients/sessions/exchange.ts';
@@ -29,14 +21,7 @@ function stoppedProgram(run: EndedRun, firstFaultAt: Micros): Problem | undefine
         ? 'has no supervisor to restart it'
         : 'its restart policy allows no further restart';
     const sentence = `the program on ${name} exited with code ${code}, and ${reason}`;
-    // A Compose file for development rarely has the restart policy of production.
-    return {
-      sentence,
-      kind: 'not restarted',
-      at: exits.lastAt,
-      nodes: [name],
-      ...(hasSessions(run) && { isWarning: true }),
-    };
+    return { sentence, kind: 'not restarted', at: exits.lastAt, nodes: [name] };
   }
   return undefined;
 }

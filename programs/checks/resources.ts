@@ -1,10 +1,10 @@
 /** Finds resources whose creation was acknowledged, and that are gone although no request can have removed them. */
 import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
-import { sessionLogsOf, succeeded, type Exchange, type SessionLog } from '../clients/sessions/exchange.ts';
+import { routeOf, sessionLogsOf, succeeded, type Exchange, type SessionLog } from '../clients/sessions/exchange.ts';
 import { hasSettled, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { requiredFrom } from './progress.ts';
-import { endOf, exchangesOf, hasFaultBetween, isRead, outcomeText, overlap, routeOf } from './session-requests.ts';
+import { endOf, exchangesOf, hasFaultBetween, isRead, outcomeText, overlap } from './session-requests.ts';
 import { tableOf, Writes } from './request-writes.ts';
 
 /** The reads of a resource by the session that created it. */
@@ -127,23 +127,19 @@ function causeOf(run: EndedRun, life: Life, peers: readonly Life[]): 'fault' | '
     : undefined;
 }
 
-function problemOf(
-  run: EndedRun,
-  life: Life,
-  cause: 'fault' | 'race',
-  isInDatabase: boolean,
-  isStored: boolean,
-): Problem {
+/** If the database still has the row, a lost login or a clock fault may hide it. */
+function mayBeHidden(run: EndedRun, { creation, seen }: Life, writes: Writes): boolean {
+  if (seen === undefined || !writes.of(creation).some(({ isCertain }) => isCertain)) return false;
+  const restarted = [...run.cluster.running.values()].filter(({ startedAt }) => startedAt > creation.start);
+  return restarted.length === 0 || restarted.some(({ name }) => run.world.named(name).role !== 'postgres');
+}
+
+function problemOf(run: EndedRun, life: Life, cause: 'fault' | 'race', isInDatabase: boolean): Problem {
   const { creation } = life;
   const miss = life.misses.at(-1) as Exchange;
-  // Data that a service keeps only in Redis may be meant to be temporary.
   const cache = [...run.cluster.running.values()].find(
     ({ name, startedAt }) => !isInDatabase && run.world.named(name).role === 'redis' && startedAt > creation.start,
   );
-  // If the database still has the row, a lost login or a clock fault may hide it.
-  const restarted = [...run.cluster.running.values()].filter(({ startedAt }) => startedAt > creation.start);
-  const mayBeHidden =
-    isStored && (restarted.length === 0 || restarted.some(({ name }) => run.world.named(name).role !== 'postgres'));
   const when = cause === 'race' ? ' during another such request' : cache ? ` before ${cache.name} restarted` : '';
   return {
     sentence: `${creation.request.route} acknowledged a resource${when}, and no request deleted it, but ${miss.request.route} responds with ${miss.status === 200 ? 'an empty body' : outcomeText(miss)}`,
@@ -153,7 +149,6 @@ function problemOf(
     nodes: [],
     operations: [creation.operation, miss.operation],
     source: { operations: [creation.operation] },
-    ...((cache !== undefined || mayBeHidden) && cause === 'fault' && { isWarning: true }),
   };
 }
 
@@ -172,17 +167,12 @@ export function findLostResources(run: EndedRun): Finding {
       ({ phase, start }) => phase === 'audit' && start >= Math.max(due, life.creation.start) + run.within,
     );
     const cause = isFinal ? causeOf(run, life, peers) : undefined;
-    isUnclear ||= cause === undefined;
+    if (cause === undefined || (cause === 'fault' && mayBeHidden(run, life, writes))) {
+      isUnclear = true;
+      return [];
+    }
     const isInDatabase = writes.usual(peers.filter(({ seen }) => seen).map(({ creation }) => creation)).length > 0;
-    return cause === undefined
-      ? []
-      : problemOf(
-          run,
-          life,
-          cause,
-          isInDatabase,
-          life.seen !== undefined && writes.of(life.creation).some(({ isCertain }) => isCertain),
-        );
+    return problemOf(run, life, cause, isInDatabase);
   });
   if (problems.length > 0) return problems;
   const read = lives.filter(({ seen }) => seen?.phase === 'audit').length;

@@ -1,5 +1,5 @@
 /** Finds routes that worked before the faults, and keep failing after them. */
-import { isServerFailure, succeeded, type Exchange } from '../clients/sessions/exchange.ts';
+import { isServerFailure, routeOf, succeeded, type Exchange } from '../clients/sessions/exchange.ts';
 import { listed } from '../os/protocols/decoder.ts';
 import { hasSettled, isRunning, programsOf, type EndedRun, type Finding } from './ended-run.ts';
 import { requiredFrom } from './progress.ts';
@@ -9,9 +9,8 @@ import {
   exchangesOf,
   faultlessExchanges,
   isThrottled,
-  missingDependencyOf,
+  missesDependency,
   outcomeText,
-  routeOf,
   statementsDuring,
   twinsIn,
 } from './session-requests.ts';
@@ -45,9 +44,7 @@ function unexplained(run: EndedRun, failures: readonly Exchange[]): readonly Exc
   const isStale = ({ resource }: Exchange): boolean =>
     resource !== undefined && [resource.key, ...resource.parents].some((key) => deleted.has(key));
   const isRejected = (one: Exchange): boolean =>
-    isStale(one) ||
-    missingDependencyOf(run, one) !== undefined ||
-    statementsDuring(run, one).some(({ hasBadData }) => hasBadData);
+    isStale(one) || missesDependency(run, one) || statementsDuring(run, one).some(({ hasBadData }) => hasBadData);
   const rest = failures.filter((one) => one.status === undefined || !isRejected(one));
   // If the database works, the failures of a single user may follow from that user's data.
   return rest.every((one) => one.session === rest[0]?.session && isServed(one)) ? [] : rest;

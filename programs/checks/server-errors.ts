@@ -1,12 +1,14 @@
 /** Finds the routes that respond with a 5xx status before any fault. */
+import { hasSetUpGap } from '../../sim/check/core/set-up-problems.ts';
+import { plainExchangesOf } from '../clients/sessions/plain-exchanges.ts';
 import { succeeded, type Exchange } from '../clients/sessions/exchange.ts';
-import type { EndedRun, Finding, Problem } from './ended-run.ts';
+import { programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import {
   byRoute,
   endOf,
   exchangesOf,
   isThrottled,
-  missingDependencyOf,
+  missesDependency,
   outcomeText,
   statementsDuring,
   twinsIn,
@@ -38,43 +40,41 @@ function problemOf(errors: readonly Exchange[], success: Exchange | undefined, t
     nodes: [],
     operations,
     source: { operations: isProvoked && success ? [...operations, success.operation] : operations },
-    ...(isProvoked && { isProvoked }),
   };
+}
+
+/** An application rightly fails if its database lacks a table, or a stub a response. Those have verdicts of their own. */
+function lacksSetUp(run: EndedRun): boolean {
+  const programs = new Set(programsOf(run).map(({ name }) => name));
+  const services = run.world.nodes.filter(({ id, role }) => role !== 'client' && !programs.has(id));
+  return hasSetUpGap(services, run.world) || [...run.cluster.running.values()].some(({ gap }) => gap !== undefined);
 }
 
 export function findServerErrors(run: EndedRun): Finding {
   const { firstFaultAt = Infinity } = run.view;
-  const all = exchangesOf(run.world);
+  const all = [...exchangesOf(run.world), ...plainExchangesOf(run.world)];
+  const isEarly = (one: Exchange): boolean => one.status !== undefined && endOf(one) < firstFaultAt;
+  if (!all.some(isEarly)) return undefined;
   const twins = twinsIn(all);
-  const answered = all.filter((one) => one.status !== undefined && endOf(one) < firstFaultAt);
   const lacksDependency = (one: Exchange): boolean =>
-    missingDependencyOf(run, one) !== undefined && !statementsDuring(run, one).some(({ state }) => state === 'failed');
-  const problems = [...byRoute(answered).values()].flatMap((own): Problem | [] => {
-    const readyAt = own.find(succeeded)?.start ?? 0;
-    const errors = own.filter((one) => {
+    missesDependency(run, one) && !statementsDuring(run, one).some(({ state }) => state === 'failed');
+  const routes = [...byRoute(all).values()].map((own) => {
+    // A fault may begin before the start-up has ended.
+    const neverAt = firstFaultAt === Infinity ? 0 : Infinity;
+    const readyAt = own.find(({ status = 500 }) => status < 500)?.start ?? neverAt;
+    const startUpEnd = Math.max(readyAt, own.find(succeeded)?.start ?? 0);
+    const errors = own.filter(isEarly).filter((one) => {
       const { status = 0, start } = one;
-      const isStarting = (status === 502 || status === 503) && start < readyAt;
+      const isStarting = (status === 502 || status === 503) && start < startUpEnd;
       // A request from which the fields were learned has lacked some of them.
       return status >= 500 && one.isSuperseded !== true && status !== 501 && !isStarting && !isThrottled(one);
     });
-    const problem = problemOf(
-      errors.filter((one) => !lacksDependency(one)),
-      own.findLast(succeeded),
-      twins,
-    );
-    const [first] = errors;
-    if (problem !== undefined || first === undefined) return problem ?? [];
-    const subject = first.request.route;
-    return {
-      sentence: `${subject} needs ${missingDependencyOf(run, first)}, which the scenario lacks, so its ${outcomeText(first)} is not evaluated`,
-      kind: 'missing host',
-      subject,
-      at: endOf(first),
-      nodes: [],
-      isWarning: true,
-      isProvoked: true,
-    };
+    return { errors, success: own.filter(isEarly).findLast(succeeded) };
   });
-  if (problems.length > 0) return problems;
-  return answered.length === 0 ? undefined : `none of ${answered.length} responses without a fault was a server error`;
+  if (routes.every(({ errors }) => errors.length === 0)) return 'no response without a fault was a server error';
+  if (lacksSetUp(run)) return undefined;
+  return routes.flatMap(({ errors, success }) => {
+    const unexplained = errors.filter((one) => !lacksDependency(one));
+    return problemOf(unexplained, success, twins) ?? [];
+  });
 }

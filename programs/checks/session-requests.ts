@@ -4,7 +4,7 @@ import { statementLogOf } from '../hosting/statement-log.ts';
 import { partitionPoint } from '../../sim/base/binary-search.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
-import { isWrite, sessionLogsOf, type Exchange } from '../clients/sessions/exchange.ts';
+import { isWrite, routeOf, sessionLogsOf, type Exchange } from '../clients/sessions/exchange.ts';
 import { programsOf, type EndedRun } from './ended-run.ts';
 import type { LoggedStatement } from '../os/base/logged-statement.ts';
 
@@ -21,10 +21,6 @@ export function faultlessExchanges(run: EndedRun): readonly Exchange[] | undefin
   const world = run.faultless()?.world;
   return world && exchangesOf(world);
 }
-
-/** Two load generators can use the same path on different services. */
-export const routeOf = ({ url, request }: Exchange): string =>
-  `${url.hostname.replace(/-\d+$/, '')}:${url.port} ${request.route}`;
 
 export const byRoute = (exchanges: readonly Exchange[]): ReadonlyMap<string, readonly Exchange[]> =>
   groupBy(exchanges, routeOf);
@@ -44,12 +40,11 @@ const during = <T extends { readonly at: Micros }>(events: readonly T[], one: Ex
 export const statementsDuring = ({ world }: EndedRun, one: Exchange): readonly LoggedStatement[] =>
   during(statementLogOf(world) ?? [], one);
 
-/** Names a host or a feature that the scenario lacks, if a program tried to use it during a request. */
-export const missingDependencyOf = (run: EndedRun, one: Exchange): string | undefined =>
-  programsOf(run).flatMap(({ unknownHosts, refusals }) => [
-    ...during(unknownHosts.lookups, one).map(({ name }) => name),
-    ...during(refusals.events, one).map(() => 'a child process or an addon'),
-  ])[0];
+/** Whether a program tried to use a host or a feature that the scenario lacks, during a request. */
+export const missesDependency = (run: EndedRun, one: Exchange): boolean =>
+  programsOf(run).some(({ unknownHosts, refusals }) =>
+    [unknownHosts.lookups, refusals.events].some((events) => during(events, one).length > 0),
+  );
 
 /** Maps each request that was sent twice at once to the other copy. */
 export const twinsIn = (exchanges: readonly Exchange[]): ReadonlyMap<Exchange, Exchange> =>

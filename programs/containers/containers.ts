@@ -1,5 +1,5 @@
 /** The containers of one run, as Docker's daemon knows them: which have started, and which are healthy. */
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import { durationText, type Micros, type SupervisorOptions, type World } from '../../sim/internal.ts';
 import type { Program } from '../os/base/program.ts';
 import type { ContainerNetwork } from '../os/base/settings.ts';

@@ -1,4 +1,5 @@
 /** Runs jobs, and collects their suspects and the reasons why some gave no verdict. */
+import { exceptionFor } from '../../sim/base/diagnostics/exceptions.ts';
 import { stableName } from '../../sim/base/violation-names.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
 import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
@@ -79,7 +80,9 @@ export class Batch {
     const baseline: Baseline = { data, ...(trace !== undefined && { trace }), ...(isBoundary && { isBoundary }) };
     const violation = causeOf(finding);
     const cause = stableName(violation);
-    if (this.isIgnored(finding) || this.hasEnough(finding)) return;
+    const route = finding.route ?? (one.script.routes[0] as string);
+    const exception = exceptionFor(this.lab.world.exceptions, { code: 'tolerated-difference', subject: route });
+    if (exception === 'intended' || this.isIgnored(finding) || this.hasEnough(finding)) return;
     this.suspects.push({
       oracle: one.oracle,
       cause,
@@ -87,9 +90,10 @@ export class Batch {
       site: siteOf(finding),
       data,
       violation,
-      route: finding.route ?? (one.script.routes[0] as string),
+      route,
       message: excuse === undefined ? sentence : `${sentence} (${excuse.text})`,
       ...(excuse && { isHarmless: true, code: excuse.code }),
+      ...(exception === 'accepted' && { isAccepted: true }),
       ignore: evidence.ignore,
       proof: { stage: 'proof', plan: { case: one, cause, baseline, habits: this.lab.habits } },
     });

@@ -30,8 +30,6 @@ import { Survey } from './survey.ts';
 
 export interface ExperimentSettings {
   readonly oracles: readonly Oracle[];
-  /** The oracles that the settings do not mention. */
-  readonly defaults: readonly Oracle[];
   readonly ignore: readonly string[];
 }
 
@@ -60,7 +58,7 @@ const EXPLORATION: Micros = 50 * SECOND;
 const runs = new WeakMap<object, ExperimentRun>();
 
 export function experimentRunOf(world: object): ExperimentRun {
-  if (!runs.has(world)) runs.set(world, { settings: { oracles: [], defaults: [], ignore: [] } });
+  if (!runs.has(world)) runs.set(world, { settings: { oracles: [], ignore: [] } });
   return runs.get(world) as ExperimentRun;
 }
 
@@ -177,7 +175,6 @@ export class ExperimentEngine extends ExploringEngine {
     const complete = (task: ExperimentTask): ExperimentTask => ({ ...task, plan: { ...task.plan, ...discovered } });
     experimentRunOf(world).report = {
       batches: batches.map((one) => ({ ...one, task: complete(one.task) })),
-      warningsOnly: experimentRunOf(world).settings.defaults,
       executions: batch?.lab.executions ?? 0,
       ...(batch && { interleavings: batch.interleavings }),
       ...(this.writes && { writes: this.writes }),

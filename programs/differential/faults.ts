@@ -19,6 +19,7 @@ import {
   statusesOf,
   type Finding,
 } from './findings.ts';
+import { withoutGuessing } from './guesses.ts';
 import { alone, backgroundOf, inTurn, statesDuring, trapAt } from './interleave.ts';
 import { isOk, type Acted, type Execution, type Lab } from './lab.ts';
 import { isNew, NOTHING, type Comparison, type Difference, type Fact, type Omits, type Outcome } from './outcomes.ts';
@@ -206,16 +207,20 @@ export class FaultReferences {
       isEffect(call) &&
       (!lab.isToTables(call) ? lab.mayQueue(call) : call.access.writes.some((table) => rules.JOB_QUEUE.test(table)));
     if (!isAcknowledged && this.comparison.matches(outcome, [NOTHING])) return true;
-    const omits = rules.omitsOf([...this.attemptRule(outcome), rules.logTable(lab.habits), rules.expiring(Infinity)]);
+    const omits = rules.omitsOf([...this.attemptRule(outcome), rules.logTable(lab.habits), rules.expiringLock(first)]);
     return !first.calls.some(isHidden) && this.comparison.matches(outcome, this.executions, omits);
   }
 
   judge(faulty: Case, execution: FaultExecution): FaultFinding | undefined {
+    return withoutGuessing(this.lab.world.exceptions, (guesses) => this.compare(faulty, execution, guesses));
+  }
+
+  private compare(faulty: Case, execution: FaultExecution, guesses: boolean): FaultFinding | undefined {
     const { comparison, executions, first } = this;
     const { beforeRetry } = execution;
     const point = callAt(faulty.at as CallAddress, first.calls);
     const outcome = beforeRetry ?? execution;
-    const leniencies = this.leniencies(outcome, point);
+    const leniencies = this.leniencies(outcome, point, guesses);
     const omits = rules.omitsOf(leniencies);
     const isRetried = beforeRetry !== undefined && this.completes(beforeRetry, execution, omits);
     const allowed = isOk(execution.exchanges[0]) ? executions : [...executions, ...this.untouched];
@@ -313,7 +318,7 @@ export class FaultReferences {
     };
   }
 
-  private leniencies(outcome: Observed, point: GatedCall | undefined): rules.Leniency[] {
+  private leniencies(outcome: Observed, point: GatedCall | undefined, guesses: boolean): rules.Leniency[] {
     const effects = this.first.calls.filter((call) => isEffect(call) && call.from === point?.from);
     const at = effects.indexOf(point as GatedCall);
     const isBesideMail = effects
@@ -335,8 +340,8 @@ export class FaultReferences {
       rules.idCounter(habits),
       ...this.attemptRule(outcome),
       redelivery,
-      rules.expiring(Infinity),
-      rules.unreadTable(habits),
+      rules.expiringLock(this.first),
+      ...(guesses ? [rules.expiring(Infinity), rules.unreadTable(habits)] : []),
       rules.eventLog(habits),
     ];
   }

@@ -10,6 +10,7 @@ import type { Batch } from './batch.ts';
 import { addressOf, conflicts, footprintOf, intersects, isEffect, mayWrite, type Footprint } from './calls.ts';
 import { compareSteadyRows } from './drift.ts';
 import { differingCells, statusesOf, type Finding } from './findings.ts';
+import { withoutGuessing } from './guesses.ts';
 import { alone, backgroundOf, holdFor, inTurn, preempt, stopBefore } from './interleave.ts';
 import { isOk, QUIET, type Execution, type Lab } from './lab.ts';
 import { NOTHING, type Comparison, type Omits, type Outcome } from './outcomes.ts';
@@ -207,6 +208,10 @@ export class RaceReferences {
 
   /** `execution` has the requests in the order of the script. */
   judge(side: number, held: Case, execution: Execution): Finding | undefined {
+    return withoutGuessing(this.lab.world.exceptions, (guesses) => this.compare(side, held, execution, guesses));
+  }
+
+  private compare(side: number, held: Case, execution: Execution, guesses: boolean): Finding | undefined {
     const { comparison, serial, lone, script } = this;
     const flags = execution.exchanges.map(isOk);
     const orders = script.b === 'same' ? [...serial, ...serial.map(reversed)] : serial;
@@ -218,9 +223,9 @@ export class RaceReferences {
     const allowed: Outcome[] = [...alike, ...rejected, ...(isBoth || survivor === undefined ? [] : [survivor])];
     if (comparison.matches(execution, allowed)) return undefined;
     const { habits } = this.lab;
-    const always = [logTable(habits), timestamp(habits), expiring(SHORT_LIFE)];
+    const always = [logTable(habits), timestamp(habits), ...(guesses ? [expiring(SHORT_LIFE)] : [])];
     // If both requests got through although one had to be rejected, a second row matters even if nothing reads it.
-    const ifAccepted = [readCounter(habits), unreadTable(habits), eventLog(habits)];
+    const ifAccepted = [readCounter(habits), ...(guesses ? [unreadTable(habits)] : []), eventLog(habits)];
     const rules = allowed.length > 0 ? [...always, ...ifAccepted] : always;
     const lenient = neededRules(rules, (omits) => comparison.matches(execution, allowed, omits));
     const asSerial = neededRules(rules, (omits) => comparison.matches(execution, serial, omits));

@@ -8,7 +8,7 @@ import { cellsOf, dataName, NOTHING, type Omits, type Outcome } from './outcomes
 import type { Habits } from './plan.ts';
 import { isTimeText, NOW } from './times.ts';
 
-/** A guess that a difference is harmless. Its name and reason are part of the warning. */
+/** A reason for which a difference is harmless. Its name and reason are part of the warning. */
 export interface Leniency {
   readonly name: string;
   readonly reason: string;
@@ -67,6 +67,7 @@ export const idCounter = ({ idCounters = [] }: Habits): Leniency => ({
   isBookkeeping: true,
 });
 
+/** It is a guess: a route that was not tested, or another system, may read the table. */
 export const unreadTable = ({ read }: Habits): Leniency => ({
   name: 'unread-table',
   reason: 'no tested request or job reads the table',
@@ -87,6 +88,16 @@ export const timestamp = ({ selectors = [] }: Habits): Leniency => ({
   isBookkeeping: true,
 });
 
+/** Without a fault, the request leaves no such key. One that it could not delete disappears by itself, as a lock with a TTL does. */
+export const expiringLock = ({ changes }: Outcome): Leniency => ({
+  name: 'expiring-lock',
+  reason: 'the request needs the key only while it runs, and the key expires',
+  omits: ({ table, before, expiresIn }) =>
+    before === undefined && expiresIn !== undefined && changes.every((usual) => usual.table !== table),
+  isBookkeeping: true,
+});
+
+/** It is a guess: until the key expires, its readers get the wrong value. */
 export const expiring = (within: Micros): Leniency => ({
   name: 'expiring-key',
   reason: 'the key expires',

@@ -2,8 +2,8 @@
  * Finds out whether a service answers only with errors. Client libraries set up their sessions successfully even if
  * every request of the application fails, so such requests do not count. Nothing is decoded after the first success.
  */
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
 import { truncate } from '../../sim/base/text.ts';
-import { warning } from '../../sim/base/warning.ts';
 import type { SetUpProblems } from '../../sim/index.ts';
 import type { ServicePlace } from './service.ts';
 
@@ -89,7 +89,7 @@ export class ErrorWatch {
     if (errors === undefined || errors.count <= ERRORS_PER_HEALTH_CHECK * this.healthChecks)
       return {
         warnings: [
-          warning(
+          diagnostic(
             'only-errors',
             name,
             `apart from health checks, ${name} answered only with errors. The first: ${firstError}`,

@@ -1,5 +1,5 @@
 /** The interface between `machines()` and a service, such as `redis()`, which consists of one or more machines. */
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { NodeOptions, Replicated, Verdict } from '../../sim/index.ts';
 import type { ReadableDatabase } from '../clients/load/databases.ts';
 import type { ServiceState } from '../clients/load/service-state.ts';

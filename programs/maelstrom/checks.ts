@@ -1,5 +1,5 @@
 /** The checks that every Maelstrom test has, around those of its workload. */
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import { instantText, type Check, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
 import { metricsOf, SERVER_MESSAGES, type Test } from './metrics.ts';
 import type { Abort } from './network.ts';

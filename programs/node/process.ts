@@ -5,6 +5,7 @@ import type { Program } from '../os/base/program.ts';
 import type { TimeoutState, Wait } from '../os/base/timeout.ts';
 import { timeoutIn } from './process/timeouts.ts';
 import { SourceLines } from './runtime/source-lines.ts';
+import { isProbingHost } from './runtime/probes.ts';
 import { ThreadPool } from './runtime/thread-pool.ts';
 import type { ProcessServices, StandardInput, Thread, ThreadStart } from './runtime/thread.ts';
 import { ExitCause } from '../os/machine/exit-cause.ts';
@@ -109,6 +110,10 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
   write(fd: 1 | 2, text: string): void {
     if (fd === 1 && this.program.isAbandoned?.() === true && ++this.lateWrites > MAX_LATE_WRITES) throw INTERRUPT;
     if (this.exitCode === undefined && this.lateWrites <= MAX_LATE_WRITES) this.output.write(fd, text);
+  }
+
+  isProbing(host: string): boolean {
+    return isProbingHost(this.main, host);
   }
 
   timeoutOf(wait: Wait): TimeoutState {

@@ -1,5 +1,5 @@
 /** The checks of the workloads. They read only the operations that driver.ts records. */
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import {
   clientNodeOf,
   instantText,

@@ -2,7 +2,7 @@
  * The amounts and checks of the counter workload. Linearizability with arbitrary amounts is NP-complete, so an amount is
  * a large unit plus a small tag. The high digits of a sum count the adds, and the low digits show which they were.
  */
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import { counterModel } from '../../sim/check/linearizability/counter.ts';
 import { specificationOf } from '../../sim/check/specification.ts';
 import { clientNodeOf, instantText, linearizable, type Check, type Operation } from '../../sim/index.ts';

@@ -142,7 +142,7 @@ class Builder {
       if (name === 'FROM') triggers = this.begin(instruction);
       else if (state !== undefined)
         this.states[this.states.length - 1] = { ...state, ...this.changeBy(instruction, state) };
-      else if (name === 'ARG') this.declare(instruction, this.globals);
+      else if (name === 'ARG') this.declareArguments(instruction, this.globals);
       else throw new InstructionError('it comes before the first FROM');
     } catch (error) {
       if (!(error instanceof InstructionError)) throw error;
@@ -192,7 +192,7 @@ class Builder {
     }
   }
 
-  private declare({ text }: Instruction, variables: Map<string, string | undefined>): void {
+  private declareArguments({ text }: Instruction, variables: Map<string, string | undefined>): void {
     for (const [name, fallback] of splitWords(text, this.escape).map(splitAssignment)) {
       const own = fallback === undefined ? this.globals.get(name) : expand(fallback, this.scopeOf(variables));
       variables.set(name, this.args.get(name) ?? own ?? variables.get(name));
@@ -208,7 +208,7 @@ class Builder {
     switch (name) {
       case 'ARG': {
         const variables = new Map(state.variables);
-        this.declare(instruction, variables);
+        this.declareArguments(instruction, variables);
         return { variables };
       }
       case 'ENV': {

@@ -23,6 +23,7 @@ const OUTCOME_WIDTH = 70;
 const CODE_WIDTH = 150;
 /** The number of lines of code on each side of the most relevant one. */
 const CONTEXT = 3;
+const MAX_OTHERS = 5;
 
 export function evidenceLines(result: RunResult, verdict: Verdict | undefined): readonly EvidenceLine[] {
   const isComplete = result.evidence?.proof !== undefined || experimentOf(verdict) === undefined;
@@ -35,7 +36,15 @@ export function evidenceLines(result: RunResult, verdict: Verdict | undefined): 
     ...labelled('differs', evidence?.difference ? differenceLines(evidence.difference) : []),
     ...labelled('source', evidence?.focus ? sourceLines(evidence.focus) : []),
     ...labelled('hint', failoverHints(verdict)),
+    ...labelled('hint', [verdict?.witness?.exception ?? []].flat()),
+    ...labelled('also', otherProblems(verdict)),
   ];
+}
+
+function otherProblems(verdict: Verdict | undefined): readonly string[] {
+  const { others = [] } = verdict?.witness ?? {};
+  const rest = others.length - MAX_OTHERS;
+  return rest > 0 ? [...others.slice(0, MAX_OTHERS), `and ${counted(rest, 'more problem')}`] : others;
 }
 
 function failoverHints(verdict: Verdict | undefined): readonly string[] {

@@ -21,9 +21,8 @@ import { narrowIntervalWarning } from './interval-warning.ts';
 import { pairsPart, sideBySide } from './side-by-side.ts';
 import { stabilitySection } from './stability-section.ts';
 import { capacityCells, comparisonCells, loadText, formatConfiguration, sweepCells } from './rows.ts';
-import { warningParagraphs } from './warning-paragraphs.ts';
-import type { WarningReview } from '../../sim/base/warning.ts';
-import { type ReportStatus, markOfStatus } from '../model/report.ts';
+import { warningParagraphs, type ExperimentReview } from './warning-paragraphs.ts';
+import { markOfStatus } from '../model/report.ts';
 
 export interface ExperimentHeader {
   /** The title of the measurement, such as `sweep retry-storm`. */
@@ -35,7 +34,7 @@ export interface ExperimentHeader {
   /** The command that repeats the measurement. */
   readonly command: string;
   /** The warnings to show, and the status of the measurement. */
-  readonly review?: WarningReview & { readonly status?: ReportStatus };
+  readonly review?: ExperimentReview;
 }
 
 type Style = Pick<PageAssets, 'style'>;

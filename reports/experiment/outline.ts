@@ -1,10 +1,17 @@
 /** The status, the findings and the warnings of a command that measures a scenario in many runs. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { reviewWarnings, warningKey, type Warning, type WarningPolicy } from '../../sim/base/warning.ts';
+import { intendedLine } from '../../sim/base/diagnostics/exceptions.ts';
+import {
+  isAdvice,
+  reviewWarnings,
+  warningKey,
+  type Warning,
+  type WarningPolicy,
+} from '../../sim/base/diagnostics/warning.ts';
 import type { RunNotes } from '../../sim/experiment/run-notes.ts';
 import type { BaselineRun, FaultImpact } from '../../sim/experiment/weak-points.ts';
 import { untested, type Outline, type ReportStatus } from '../model/report.ts';
-import { weakPointsConclusion, weakPointsStatus, weakPointWarnings } from './weak-points-text.ts';
+import { singleFailures, weakPointsConclusion, weakPointsStatus } from './weak-points-text.ts';
 
 /** The runs of one scenario. */
 interface Measured {
@@ -13,6 +20,8 @@ interface Measured {
   readonly configurations?: readonly (RunNotes & { readonly label: string })[];
   readonly policy?: WarningPolicy;
 }
+
+export const NO_WEAK_POINT = 'no weak point';
 
 const MAX_LABELS = 3;
 
@@ -32,7 +41,10 @@ function labelled<Note extends { readonly message: string }>(
   });
 }
 
-/** A measurement lists violated checks, but they do not decide its status: finding the limits is its purpose. */
+/**
+ * A measurement lists violated checks, but they do not decide its status: finding the limits is its purpose. A gap in the
+ * scenario itself, such as a misread setting, does: the numbers are then those of another system.
+ */
 export function experimentOutline(status: ReportStatus, ...scenarios: readonly Measured[]): Outline {
   const reviews = scenarios.map((one) =>
     reviewWarnings([...one.notices, ...labelled<Warning>(one, ({ warnings }) => warnings, warningKey)], one.policy),
@@ -45,21 +57,25 @@ export function experimentOutline(status: ReportStatus, ...scenarios: readonly M
       (verdict) => `${verdict.status} ${verdict.check}`,
     ),
   );
+  const unaccepted = reviews.flatMap(({ warnings }) => warnings);
+  const gaps = unaccepted.filter((one) => !isAdvice(one));
+  const undecided = unmet.filter((one) => one.status === 'undecided' && !gaps.some(({ code }) => code === one.reason));
   return {
-    status,
+    status: status === 'passed' && gaps.length > 0 ? 'undecided' : status,
     findings: unmet.filter((one) => one.status === 'violated').map(({ check, message }) => ({ check, message })),
-    warnings: reviews.flatMap(({ warnings }) => warnings),
+    warnings: unaccepted.filter(isAdvice),
     ...(accepted.length > 0 && { accepted }),
     ...(reviews.some(({ failsStrict }) => failsStrict) && { failsStrict: true }),
-    untested: unmet
-      .filter((one) => one.status === 'undecided')
-      .map(({ reason = 'inconclusive', check, message }) => untested(reason, check, message)),
+    untested: [
+      ...gaps.map((gap) => ({ ...gap, message: `${gap.message}. If that is intended, add ${intendedLine([gap])}` })),
+      ...undecided.map(({ reason = 'inconclusive', check, message }) => untested(reason, check, message)),
+    ],
   };
 }
 
 /**
  * A scan cannot pass if a check fails unexpectedly without faults, or is undecided then. The exception is a check that
- * needs a fault, such as recovery, and has held with one.
+ * needs a fault, such as recovery, and has held with one. Nor can it pass if one avoidable failure violates safety.
  */
 export function weakPointsOutline(baseline: BaselineRun, damages: readonly FaultImpact[], measured: Measured): Outline {
   const unmet = (baseline.unmet ?? []).filter(({ check, status }) =>
@@ -67,13 +83,14 @@ export function weakPointsOutline(baseline: BaselineRun, damages: readonly Fault
       ? !baseline.excused?.includes(check)
       : !damages.some(({ decided }) => decided?.includes(check)),
   );
-  const outline = experimentOutline('passed', {
-    ...measured,
-    notices: [...measured.notices, ...weakPointWarnings(baseline.warnings ?? [], damages)],
-    configurations: [{ label: 'without faults', unmet }],
-  });
-  const scan = weakPointsStatus(damages, { accepted: outline.accepted ?? [] });
-  const conclusion = { check: 'no weak point', message: weakPointsConclusion(damages) };
+  const failures = singleFailures(damages).map((one) => ({
+    ...one,
+    unmet: one.unmet?.filter(({ check }) => !baseline.excused?.includes(check)) ?? [],
+  }));
+  const configurations = [{ label: 'without faults', warnings: baseline.warnings ?? [], unmet }, ...failures];
+  const outline = experimentOutline('passed', { ...measured, configurations });
+  const scan = weakPointsStatus(damages);
+  const conclusion = { check: NO_WEAK_POINT, message: weakPointsConclusion(damages) };
   const findings = [...outline.findings, ...(scan === 'failed' ? [conclusion] : [])];
   const status =
     findings.length > 0 || outline.failsStrict ? 'failed' : outline.untested.length > 0 ? 'undecided' : scan;

@@ -29,7 +29,7 @@ export function weakPointsPage(
   damages: readonly FaultImpact[],
   { style }: Pick<PageAssets, 'style'>,
 ): string {
-  const body = html`<header class="verdict is-${markOfStatus(review?.status ?? weakPointsStatus(damages, review))}">
+  const body = html`<header class="verdict is-${markOfStatus(review?.status ?? weakPointsStatus(damages))}">
       <h1><span class="scenario">${isolated(title)}</span></h1>
       <p class="sentence">${isolated(weakPointsConclusion(damages))}</p>
       <p class="quiet">${isolated(question)}</p>

@@ -1,5 +1,5 @@
 /** Formats the results of a scan for single points of failure, for the terminal and as table cells. */
-import { onePerSubject, reviewWarnings, type Warning, type WarningReview } from '../../sim/base/warning.ts';
+import type { RunNotes } from '../../sim/experiment/run-notes.ts';
 import type { FaultImpact } from '../../sim/experiment/weak-points.ts';
 import { className, covers, isWhole } from '../../sim/history/request-classes.ts';
 import type { ClassService } from '../../sim/run/outage.ts';
@@ -169,31 +169,20 @@ function serviceConclusion(damages: readonly FaultImpact[]): string {
   return `no single point of failure; ${pairs}${untested}`;
 }
 
-/** Returns the work that is lost or repeated without a fault, or after one avoidable failure. */
-export function weakPointWarnings(baseline: readonly Warning[], damages: readonly FaultImpact[]): readonly Warning[] {
-  const caused = (cause: string, all: readonly Warning[] = []): readonly Warning[] =>
-    all.map((one) => ({ ...one, message: `${cause}, ${one.message}` }));
-  const singles = damages.filter((damage) => isAvoidable(damage) && !isPair(damage));
-  return onePerSubject([
-    ...caused('without faults', baseline),
-    ...singles.flatMap((one) => caused(`with the fault "${faultName(one)} ${componentText(one)}"`, one.warnings)),
-  ]);
-}
+/** Returns the notes of the runs with one avoidable failure. */
+export const singleFailures = (damages: readonly FaultImpact[]): readonly (RunNotes & { readonly label: string })[] =>
+  damages
+    .filter((damage) => isAvoidable(damage) && !isPair(damage))
+    .map((one) => ({
+      label: `with the fault "${faultName(one)} ${componentText(one)}"`,
+      warnings: one.warnings ?? [],
+      unmet: one.unmet?.filter(({ check }) => one.broke.includes(check)) ?? [],
+    }));
 
-/** A loss that no check covers fails the scan, unless its warning is accepted. */
-export function weakPointsStatus(
-  damages: readonly FaultImpact[],
-  { accepted = [], failsStrict }: Partial<WarningReview> = {},
-): ReportStatus {
-  const isAccepted = ({ warnings = [], dataLoss }: FaultImpact): boolean => {
-    const losses = warnings.filter(({ code }) => code === 'lost-work');
-    return (
-      losses.some(({ subject }) => subject === dataLoss?.component) &&
-      reviewWarnings(losses, { strict: false, accepted }).warnings.length === 0
-    );
-  };
-  if (failsStrict || damages.some((one) => isSinglePointOfFailure(one) || (isWeakPoint(one) && !isAccepted(one))))
-    return 'failed';
+/** A loss that violates no check is intended or accepted, and does not fail the scan. */
+export function weakPointsStatus(damages: readonly FaultImpact[]): ReportStatus {
+  const isUnintended = (one: FaultImpact): boolean => losesDataAlone(one) && one.unmet !== undefined;
+  if (damages.some((one) => isSinglePointOfFailure(one) || isUnintended(one))) return 'failed';
   return damages.some(isUndecided) ? 'undecided' : 'passed';
 }
 

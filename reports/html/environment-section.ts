@@ -61,7 +61,7 @@ function runFacts(result: RunResult): Fact[] {
     ['orrery', result.version],
     ...versionsOf(result),
     ['result schema', String(result.schemaVersion)],
-    ['seed', result.seed],
+    ['seed', result.hasVariedTiming ? `${result.seed}, with varied timing` : result.seed],
     ['digest', result.digest],
     ['virtual time', instant(engine.reached)],
     ['events', `${grouped(engine.events)}, at most ${grouped(engine.mostAtOneInstant)} at one instant`],

@@ -24,7 +24,6 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
   const isExperiment = result.experiment !== undefined;
   const place = status === 'violated' ? result.evidence?.focus : undefined;
   const diagnosis = result.evidence?.proof?.experiment.diagnosis;
-  const varied = result.diagnostics?.find(({ code }) => code === 'varied-timing');
   return html`<header
     class="run-header is-${isSuccess(runStatus(result)) || status === 'undecided' ? status : 'violated'}"
   >
@@ -42,7 +41,7 @@ export function verdictHeader(result: RunResult, { index }: HtmlOptions): Markup
           ${mark} ${verdict !== undefined && html`<strong>${isolated(diagnosis ?? verdict.check)}</strong>`}
           <span class="quiet">${withWritesReached(failureText(summary), isExperiment ? [] : result.sessions)}</span>
           ${place !== undefined && html`<span class="quiet">near <code>${isolated(locationOf(place))}</code></span>`}
-          ${varied !== undefined && html`<span class="quiet" title="${varied.message}">with varied timing</span>`}
+          ${result.hasVariedTiming && html`<span class="quiet">with varied timing</span>`}
         </p>
         <p class="expectation" title="expected: ${clipped(expected)}">
           ${expectation.met ? outcomeMark(result) : html`<span class="quiet">expected: ${isolated(expected)}</span>`}

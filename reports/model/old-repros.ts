@@ -1,5 +1,5 @@
 /** Explains why the repro of another release does not fail. */
-import { OLD_REPRO, warning, type Warning } from '../../sim/base/warning.ts';
+import { OLD_REPRO, warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 
 export const unchangedCodeText = (path: string, release: string): string =>
   `the code has not changed since Orrery ${release} wrote ${path}, so this pass shows no fix: this release may simulate the run ` +

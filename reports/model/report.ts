@@ -1,7 +1,7 @@
 /** The report of a run or a search as data. It decides what is said, and the formats only decide how it looks. */
 import type { Step } from '../../sim/run/report-step.ts';
 import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
-import type { Warning, WarningReview } from '../../sim/base/warning.ts';
+import type { Warning, WarningReview } from '../../sim/base/diagnostics/warning.ts';
 import type { Status } from '../../sim/check/core/verdict.ts';
 import type { InevitabilityPoint } from '../../sim/search/results/inevitability.ts';
 import type { Overview } from './overview.ts';

@@ -1,6 +1,6 @@
 /** The status, the findings and the warnings of a run, and the checks that it has not decided. */
 import { locatedSentence } from '../../explain/facts/headline.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { runWarnings, type RunWarning } from '../summary/warnings.ts';
 import type { BrokenEntry, RunEntry } from './entry.ts';

@@ -10,7 +10,7 @@ import {
   type Warning,
   type WarningPolicy,
   type WarningReview,
-} from '../../sim/base/warning.ts';
+} from '../../sim/base/diagnostics/warning.ts';
 import {
   caveatBlock,
   listBlock,

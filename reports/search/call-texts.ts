@@ -1,6 +1,6 @@
 /** Lists the calls that a systematic search has failed, and in which ways. */
 import { groupBy } from '../../sim/base/collections.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { CallCoverage, CallFailure, CallResult } from '../../sim/search/coverage/call-coverage.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { caveatBlock, plainSection, tableBlock, untested, type Section } from '../model/report.ts';

@@ -1,6 +1,8 @@
 /** Formats the experiments of a search. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { onePerSubject, warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
+import { ignoreLine } from '../../sim/base/ignore-line.ts';
+import { onePerSubject, warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import { untested } from '../model/report.ts';
 import type { ExperimentSummary, SearchSummary } from '../../sim/search/results/summary.ts';
 import { failureGroups } from '../../sim/search/results/groups.ts';
@@ -78,18 +80,16 @@ export function gapWarnings({ experiments }: SearchSummary): Warning[] {
 
 function ignoreAdvice(ignore: readonly string[], isCompose: boolean): string {
   if (ignore.length === 0) return '';
-  // The syntax is valid in both YAML and JavaScript.
-  const names = ignore.map((name) => (/^[ -&(-[\]-~]*$/.test(name) ? `'${name}'` : JSON.stringify(name)));
   const place = isCompose ? 'under x-orrery' : 'to the options of machines()';
-  return `; to ignore it, add ${place}: defaultChecks: { ignore: [${names.join(', ')}] }`;
+  return `; to ignore it, add ${place}: ${ignoreLine(ignore)}`;
 }
 
 const clause = (sentence: string): string => sentence.replace(/\.$/, '');
 
-/** Lists the confirmed differences that do not fail the search, and then the harmless ones. */
+/** Lists the confirmed differences that orrery.known.yaml accepts, and then the harmless ones. */
 export const experimentWarnings = ({ summary, warnings = [], isCompose = false }: SearchEntry): Warning[] => [
   ...warnings.map(({ finding, replayCommand }) =>
-    warning(
+    diagnostic(
       'tolerated-difference',
       finding.experiment?.route ?? '',
       `${finding.experiment?.diagnosis ?? `"${finding.property}" is violated`}: ${clause(finding.message)}; replay: ${replayCommand}`,

@@ -1,6 +1,6 @@
 /** Formats the coverage gaps of a search: the kinds of fault that never affected a component. */
 import { groupBy } from '../../sim/base/collections.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { untested } from '../model/report.ts';
 import type { UnexercisedCell } from '../../sim/search/coverage/coverage.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';

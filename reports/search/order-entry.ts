@@ -1,4 +1,4 @@
-import type { Warning, WarningPolicy } from '../../sim/base/warning.ts';
+import type { Warning, WarningPolicy } from '../../sim/base/diagnostics/warning.ts';
 import type { OrderFinding } from '../../sim/search/orders/order-finding.ts';
 import type { OrderSummary } from '../../sim/search/orders/explore-orders.ts';
 

@@ -1,5 +1,5 @@
 /** Lists the faults that the scenario excludes from a search. */
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { untested } from '../model/report.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 

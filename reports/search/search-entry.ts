@@ -1,4 +1,4 @@
-import type { Warning, WarningPolicy } from '../../sim/base/warning.ts';
+import type { Warning, WarningPolicy } from '../../sim/base/diagnostics/warning.ts';
 import type { Divergence } from '../../sim/search/trials/determinism.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import type { StepRow } from '../model/report.ts';

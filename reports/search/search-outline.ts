@@ -1,7 +1,7 @@
 /** The status, the findings and the warnings of a fault search, and what it has not tested. */
 import { counted } from '../../explain/base/quantity.ts';
 import { withSourceLine } from '../../explain/facts/headline.ts';
-import { warning, warningKey, type Warning } from '../../sim/base/warning.ts';
+import { warning, warningKey, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { UndecidedReason } from '../../sim/search/coverage/undecided-reasons.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import { untested, type Outline, type ReportStatus } from '../model/report.ts';
@@ -9,6 +9,7 @@ import { oldReproWarning, unchangedCodeText } from '../model/old-repros.ts';
 import { reviewed } from '../model/warning-sections.ts';
 import { untestedCalls } from './call-texts.ts';
 import { experimentFailures, experimentWarnings, gapWarnings } from './experiment-texts.ts';
+import { exploredFindings, exploredProblems, isAccepted, isGap } from './explored-problems.ts';
 import { groupEntries } from './failure-groups.ts';
 import { sourceLineOf } from './finding-text.ts';
 import { untestedFaults } from './gap-texts.ts';
@@ -75,16 +76,18 @@ function unobservedReasons({
  * Non-determinism takes precedence, because it invalidates the search. Any violation counts next, even one that the
  * scenario expects, unless it is a known finding.
  */
-function statusOf({ summary, determinism, extent }: SearchEntry): ReportStatus {
+function statusOf(entry: SearchEntry): ReportStatus {
+  const { summary, determinism, extent } = entry;
   if (summary.notReproduced.length + (summary.coverage.unrepeatable ?? 0) + (determinism?.diverged.length ?? 0) > 0)
     return 'not deterministic';
   if (summary.tolerances !== undefined) return toleranceStatus(summary, extent?.interrupted === true);
-  if (experimentFailures(summary) > 0) return 'failed';
+  const explored = exploredProblems(entry);
+  if (experimentFailures(summary) > 0 || !explored.every(isGap)) return 'failed';
   const status = statusOfCounts({ ...summary, held: summary.held + (summary.known?.schedules ?? 0) });
   if (status !== undefined) return status;
   if (extent?.interrupted) return 'interrupted';
   const obstacles = [...unfinishedReasons(summary), ...unobservedReasons(summary), ...oldReproReasons(summary)];
-  if (summary.experiments?.isUndecided || obstacles.length > 0) return 'undecided';
+  if (summary.experiments?.isUndecided || obstacles.length + explored.length > 0) return 'undecided';
   if (summary.schedules > 0 || (extent?.planned === 0 && summary.experiments?.tested.length)) return 'passed';
   // A shard may have had nothing to do, whereas a whole search without schedules was to run experiments.
   return extent?.planned === 0 && extent.shards === extent.of ? 'undecided' : 'empty';
@@ -96,13 +99,10 @@ const reviewedGaps = ({ summary, policy }: SearchEntry): readonly Warning[] =>
     (gap) => policy?.strict || policy?.accepted.some((one) => warningKey(one) === warningKey(gap)),
   );
 
-/** Leaves out the warning about a route that has become a finding in another schedule. */
-const routeWarnings = ({ summary, findings }: SearchEntry): readonly Warning[] =>
-  (summary.coverage.routeWarnings ?? [])
-    .filter(({ code, subject }) =>
-      findings.every(({ finding }) => finding.violation?.code !== code || finding.violation['subject'] !== subject),
-    )
-    .map(({ code, subject, message, seed }) => warning(code, subject, `${message} (seed ${seed})`));
+const routeWarnings = (entry: SearchEntry): readonly Warning[] =>
+  (entry.summary.coverage.routeWarnings ?? [])
+    .filter((one) => isAccepted(entry, one))
+    .map(({ code, subject, message, seed }) => ({ code, subject, message: `${message} (seed ${seed})` }));
 
 export const undecidedChecks = (reasons: readonly UndecidedReason[] = []): readonly Warning[] =>
   reasons.map(({ code = 'inconclusive', subject = '', text }) => untested(code, subject, text));
@@ -118,12 +118,17 @@ export function searchOutline(entry: SearchEntry): Outline {
   const status = statusOf(entry);
   const outline: Outline = {
     status,
-    findings: findings.map(({ finding, evidence }) => ({
-      check: finding.property,
-      message: withSourceLine(finding.message, sourceLineOf(evidence)),
-      violation: finding.violation,
-      otherChecks: [...new Set(finding.triggers?.map((one) => one.property))].filter((one) => one !== finding.property),
-    })),
+    findings: [
+      ...findings.map(({ finding, evidence }) => ({
+        check: finding.property,
+        message: withSourceLine(finding.message, sourceLineOf(evidence)),
+        violation: finding.violation,
+        otherChecks: [...new Set(finding.triggers?.map((one) => one.property))].filter(
+          (one) => one !== finding.property,
+        ),
+      })),
+      ...exploredFindings(entry),
+    ],
     ...(summary.tolerances === undefined && {
       groups: groupEntries(findings).map(({ impact, checks, entries }) => ({
         impact,

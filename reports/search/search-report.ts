@@ -1,6 +1,7 @@
 /** The report of a fault search: its failures, its warnings, its totals and its coverage. */
 import { counted, grouped } from '../../explain/base/quantity.ts';
-import { warningKey } from '../../sim/base/warning.ts';
+import { isGapOfPrograms } from '../../sim/base/diagnostics/of-programs.ts';
+import { warningKey } from '../../sim/base/diagnostics/warning.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import {
@@ -23,6 +24,7 @@ import { failedRouteLines, rejectionNotes, sessionsHeadline } from '../summary/s
 import { firstLines, joinedBlock, truncatedList } from './brief-lists.ts';
 import { callSection } from './call-texts.ts';
 import { experimentCounts, experimentFailures, untestedTexts } from './experiment-texts.ts';
+import { explorationSections, exploredFindings } from './explored-problems.ts';
 import { groupEntries } from './failure-groups.ts';
 import { faultTimeTexts } from './fault-times.ts';
 import { findingSections } from './finding-section.ts';
@@ -63,6 +65,7 @@ export function searchReport(entry: SearchEntry): Report {
     title: `search: ${summary.scenario}`,
     sections: [
       ...findingSections(groups, entry),
+      ...explorationSections(entry),
       ...knownSections(summary),
       ...determinismSections(entry),
       ...(summary.strategy === 'systematic' ? [callSection(calls)] : []),
@@ -142,6 +145,8 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
   const shortfall = businessWrites?.tested
     ? `tested only ${businessWrites.tested} of ${businessWrites.total} business writes, which is less than half. To test only a part, list the other writes under \`exclude\``
     : `tested no write${exception}`;
+  const hasGap = untested.some(({ code }) => isGapOfPrograms(code));
+  const obstacle = hasGap ? 'have met a gap' : summary.from ? 'could not repeat a repro' : shortfall;
   const gapBlock = (label: string, ofData: boolean): Block => {
     const gaps = untested.filter(({ isData = false }) => isData === ofData);
     const shown = firstLines(untestedTexts(gaps, truncatedList), MAX_REASONS, 'more reasons in the search report');
@@ -150,11 +155,7 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
   const blocks = [
     gapBlock('not tested', false),
     gapBlock('not compared', true),
-    caveatBlock(
-      'no verdict',
-      isUndecided &&
-        'the search cannot pass, because its experiments ' + (summary.from ? 'could not repeat a repro' : shortfall),
-    ),
+    caveatBlock('no verdict', isUndecided && `the search cannot pass, because its experiments ${obstacle}`),
   ];
   return experimentCounts(summary).map((title) => ({ kind: 'totals', title, remarks: [], blocks }));
 }
@@ -237,8 +238,9 @@ function totalSections(entry: SearchEntry, outline: Outline, checks: readonly Ch
   const [failures, ...work] = workTexts(summary);
   // The line about the schedules must not seem to count the failures of experiments.
   const isApart = experimentFailures(summary) > 0;
-  // Runs that cannot be repeated do not show that there is no failure.
-  const isUnknown = status === 'not deterministic' && summary.findings.length === 0;
+  // Runs that cannot be repeated do not show that there is no failure, and that of an exploration is no finding.
+  const isUnknown =
+    (status === 'not deterministic' || exploredFindings(entry).length > 0) && summary.findings.length === 0;
   // Documents have sections of their own for the gaps and for the faults without an effect.
   const blocks = [
     // The checks of an exercise follow from the options of its fakes, so a pass lists them too.

@@ -1,7 +1,7 @@
 /** Formats amounts of skew, drift, pause and delay: those that a finding needs, and those that a scenario assumes. */
 import { TIMING_KINDS, TIMING_LIMITS, type TimingKind } from '../../sim/base/timing-kinds.ts';
 import { durationText } from '../../sim/base/time.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { untested } from '../model/report.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import { length } from '../../explain/base/quantity.ts';

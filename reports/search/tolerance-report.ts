@@ -1,7 +1,7 @@
 /** The status and the sections of a measurement of tolerances. An amount without a failure is evidence, and never called safe. */
 import { counted, grouped } from '../../explain/base/quantity.ts';
 import { brief } from '../../explain/facts/headline.ts';
-import type { Warning } from '../../sim/base/warning.ts';
+import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Tolerance, Tolerances } from '../../sim/search/results/tolerance.ts';
 import { listBlock, literalBlock, textBlock, untested } from '../model/report.ts';

@@ -23,13 +23,13 @@ const REQUEST_COUNTERS: readonly (readonly string[])[] = [
   ['served'],
   ['done', 'skipped'],
   ['queue.enqueued'],
-  ['forwarded', 'cached'],
   ['admitted'],
   ['committed'],
 ];
 
 /** These approximate the requests of other components in a run that did not count traffic. */
 const FALLBACK_COUNTERS: readonly (readonly string[])[] = [
+  ['forwarded', 'cached'],
   ['consumed'],
   ['published'],
   ['appended'],

@@ -2,8 +2,8 @@
 import { memoize } from '../../explain/base/memoize.ts';
 import { groupBy } from '../../sim/base/collections.ts';
 import { isRecord } from '../../sim/base/objects.ts';
-import { OLD_REPRO } from '../../sim/base/warning.ts';
-import { diagnosticsOf } from '../../sim/migration/index.ts';
+import { OLD_REPRO } from '../../sim/base/diagnostics/warning.ts';
+import { diagnosticsOf } from '../../sim/migration/results.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { Traffic } from '../../sim/world/traffic.ts';
@@ -16,13 +16,7 @@ import type { ActorWarning } from '../../sim/world/guards/actor-warning.ts';
 
 export interface RunWarning {
   /** `run` marks an entry of `RunResult.diagnostics`. */
-  readonly code:
-    | 'run'
-    | 'fault-without-effect'
-    | 'no-traffic'
-    | 'idle-replicas'
-    | RouteWarning['code']
-    | ActorWarning['code'];
+  readonly code: 'run' | 'fault-without-effect' | 'no-traffic' | RouteWarning['code'] | ActorWarning['code'];
   /** For `run`, the code that the entry has in `RunResult.diagnostics`. */
   readonly rule?: string;
   /** The id of the fault, the name of the component, or the route. */
@@ -130,7 +124,7 @@ function faultWarning(
   components: readonly RunComponent[],
 ): readonly RunWarning[] {
   const { id, text, at, nodes, effects } = fault;
-  if (result.verdicts.some(({ type, scope }) => type === 'fault-missed' && scope === id)) return [];
+  if (fault.mayMiss || result.verdicts.some(({ type, scope }) => type === 'fault-missed' && scope === id)) return [];
   const warn = (reason: string): readonly RunWarning[] => [
     { code: 'fault-without-effect', subject: id, message: `fault ${id} (${text}) had no effect${reason}` },
   ];

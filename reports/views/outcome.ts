@@ -1,6 +1,6 @@
 /** Names the outcome of a run: its verdicts combined with what the scenario expects. Every report uses these words. */
 import { counted } from '../../explain/base/quantity.ts';
-import type { WarningReview } from '../../sim/base/warning.ts';
+import type { WarningReview } from '../../sim/base/diagnostics/warning.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { verdictSummary } from '../../explain/facts/headline.ts';
 import { withWritesReached } from './writes-reached.ts';

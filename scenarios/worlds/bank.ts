@@ -1,5 +1,5 @@
 /** Bank accounts in a database, and the check that their sum never changes. */
-import { undecided } from '../../sim/base/undecided.ts';
+import { undecided } from '../../sim/base/diagnostics/undecided.ts';
 import type { Check, Operation } from '../../sim/index.ts';
 import type { TransactionalStoreState } from '../../models/index.ts';
 import { endCheck, held, violated } from '../../models/base/end-check.ts';

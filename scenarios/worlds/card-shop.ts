@@ -2,7 +2,7 @@
  * A shop that accepts cards, its payment provider, and customers who place orders. Variants differ in how the shop
  * handles a timeout.
  */
-import { undecided } from '../../sim/base/undecided.ts';
+import { undecided } from '../../sim/base/diagnostics/undecided.ts';
 import { always, crash, eachHasOne, loss, ms, s } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView } from '../../sim/index.ts';
 import {

@@ -2,7 +2,7 @@
  * A message channel, two gateways, and devices that must receive every message promptly. Variants differ in how devices
  * listen and how they reconnect.
  */
-import { unevaluated } from '../../sim/base/undecided.ts';
+import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import {
   fixedBackoff,
   ms,

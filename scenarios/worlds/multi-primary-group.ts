@@ -3,7 +3,7 @@
  * Clients add items to baskets, remove them and count visitors. Each client uses only its local node, because a removal
  * applies to what that node has seen, and another node may not yet have what the client has read.
  */
-import { undecided } from '../../sim/base/undecided.ts';
+import { undecided } from '../../sim/base/diagnostics/undecided.ts';
 import {
   always,
   choice,

@@ -1,8 +1,8 @@
-/** An example and a fix for each warning of a design. The manual prints them, and a test applies each fix. */
+/** An example and a fix for each violation, gap and warning of a design. The manual prints them, and a test applies each fix. */
 
 export interface WarningExample {
   readonly code: string;
-  /** When the warning is given. */
+  /** When it is reported. */
   readonly meaning: string;
   /** The components, beside the clients `users`, who send 20 writes per second to `api`. */
   readonly components: readonly string[];
@@ -13,11 +13,11 @@ export interface WarningExample {
   readonly fix: readonly [string, string];
 }
 
-const FACTS: readonly WarningExample[] = [
+const VIOLATIONS: readonly WarningExample[] = [
   {
     code: 'lost-work',
     meaning:
-      'A write, a message or an effect that a successful request [owes](yaml-behaviour.md#the-ledger) is lost. This includes those of an `optional` call, and the messages of a second publisher that a queue takes for retries.',
+      'A write, a message or an effect that a successful request [owes](yaml-behaviour.md#the-ledger) is lost. So is the message of a second publisher that a deduplicating queue takes for a retry. A failed `optional` call and an update of a cache owe nothing.',
     components: ['api: { type: server, calls: { db: { async: yes } } }', 'db: { type: kv store }'],
     faults: '{ kill: db, at: 3s, for: 1s }',
     fix: ['async: yes', 'async: yes, retries: 5, backoff: 500ms'],
@@ -25,25 +25,84 @@ const FACTS: readonly WarningExample[] = [
   {
     code: 'repeated-work',
     meaning:
-      'An effect happened twice, a store applied a write twice, or a job outlasted its visibility timeout and ran again. A redelivery after a failure is part of at-least-once delivery, and gives no warning.',
+      'An effect, such as a charge or an email, happened twice. A job that only runs again, and a write that a store applies again, are metrics in the ledger.',
     components: [
-      'api: { type: queue, visibility timeout: 200ms }',
-      'encoder: { type: workers, queue: api, concurrency: 40, latency: 300ms }',
+      'api: { type: server, calls: { sms: { timeout: 100ms, retries: 8 } } }',
+      'sms: { type: courier, cores: unlimited, service time: exponential 40ms }',
     ],
-    fix: ['200ms', '1s'],
+    fix: ['type: courier', 'type: courier, deduplication: yes'],
   },
   {
-    code: 'reordered-work',
-    meaning:
-      'A store applied a deferred write after a later write of the same key. It needs clients that set `keys`, and a `reads` check replaces it.',
+    code: 'wrong-result',
+    meaning: 'The design could list the check `windows`, `pages` or `locks`, and the run violates it.',
     components: [
-      'editors: { type: clients, rate: 10/s, reads: 0%, keys: 3, calls: api }',
-      'api: { type: webhook sender, ordered: no, calls: partner }',
-      'partner: { type: server, error rate: 5%, calls: db }',
-      'db: { type: kv store }',
+      'api: { type: stream, checkpoint interval: 3s }',
+      'sums: { type: window aggregator, source: api, size: 500ms, emit: immediately }',
     ],
-    fix: ['ordered: no', 'ordered: yes'],
+    faults: '{ crash: sums, at: 5500ms, for: 500ms }',
+    fix: ['emit: immediately', 'emit: on checkpoint'],
   },
+];
+
+const GAPS: readonly WarningExample[] = [
+  {
+    code: 'stuck-work',
+    meaning:
+      'Acknowledged work [may never be done](yaml-behaviour.md#pending-work), or is in a component that is down at the end. Or a release never becomes ready. Dead letters are a metric in the ledger.',
+    components: ['api: { type: queue }'],
+    fix: ['api: { type: queue }', 'api: { type: queue }\n  mailer: { type: workers, queue: api }'],
+  },
+  {
+    code: 'overload',
+    meaning: 'More arrives at a queue, a log, a server, a replica or a quota than it can serve, also in a longer run.',
+    components: ['api: { type: queue }', 'mailer: { type: workers, queue: api, instances: 1, service time: 100ms }'],
+    fix: ['instances: 1', 'instances: 3'],
+  },
+  {
+    code: 'short-run',
+    meaning:
+      'The [longer run](check-behaviour.md#steady-state) that a verdict needs is too large, or still has [too few requests](check-behaviour.md#too-few-requests) for an SLO, or still ends during a release.',
+    components: ['api: { type: server }', 'guests: { type: clients, rate: [20/s, 0/s from 3s], calls: api }'],
+    checks: 'availability: 99.9% for guests',
+    fix: ['[20/s, 0/s from 3s]', '20/s'],
+  },
+  {
+    code: 'optimistic-default',
+    meaning:
+      'A check is violated when the run is repeated without an [optimistic default](yaml-behaviour.md#optimistic-defaults). Or an `sqs` queue has deduplicated for longer than SQS does.',
+    components: [
+      'api: { type: load balancer, calls: web }',
+      'web: { type: server, instances: 3, error rate: 20% }',
+      'readers: { type: clients, rate: 20/s, calls: api }',
+    ],
+    checks: 'availability: 90% for readers',
+    fix: ['type: load balancer', 'type: load balancer, retry on: read errors'],
+  },
+  {
+    code: 'ineffective-setting',
+    meaning:
+      'An option, a call, an action or a fault [cannot take effect](yaml-behaviour.md#options-without-effect) where it stands. The checks that fail in such a run are undecided too.',
+    components: ['api: { type: server, calls: [{ db: { for: reads } }, db] }', 'db: { type: kv store }'],
+    fix: ['for: reads', 'as: read'],
+  },
+  {
+    code: 'ambiguous-value',
+    meaning:
+      'A number or a spelling has two readings, or the product lacks the mode that it names. The checks that fail in such a run are undecided too.',
+    components: ['api: { type: server, threads: 1.000 }'],
+    fix: ['1.000', '1000'],
+  },
+  {
+    code: 'unplaced-component',
+    meaning:
+      'A zone or a region fails, and a component does not say where it runs. Clients, outside providers and `sqs` need not.',
+    components: ['api: { type: server, zones: a, calls: db }', 'db: { type: kv store }'],
+    faults: '{ zone outage: a, at: 3s, for: 300ms }',
+    fix: ['kv store', 'kv store, zones: a'],
+  },
+];
+
+const ADVICE: readonly WarningExample[] = [
   {
     code: 'half-done-work',
     meaning:
@@ -56,22 +115,16 @@ const FACTS: readonly WarningExample[] = [
     fix: ['[bank, seats]', '[seats, bank]'],
   },
   {
-    code: 'stuck-work',
+    code: 'reordered-work',
     meaning:
-      'Acknowledged work [may never be done](yaml-behaviour.md#pending-work), is in a component that is down at the end, or waits in a dead-letter queue although it is no poison message. Or a release never becomes ready.',
+      'A store applied a deferred write after a later write of the same key. It needs clients that set `keys`, and a `reads` check replaces it.',
     components: [
-      'api: { type: queue, visibility timeout: 100ms, max attempts: 2, dead letter queue: parked }',
-      'parked: { type: queue }',
-      'mailer: { type: workers, queue: api, error rate: 20% }',
+      'editors: { type: clients, rate: 10/s, reads: 0%, keys: 3, calls: api }',
+      'api: { type: webhook sender, ordered: no, calls: partner }',
+      'partner: { type: server, error rate: 5%, calls: db }',
+      'db: { type: kv store }',
     ],
-    fix: ['max attempts: 2', 'max attempts: 10'],
-  },
-  {
-    code: 'overload',
-    meaning:
-      'More arrives at a queue, a log, a server, a replica or a quota than it can serve, and no check has noticed.',
-    components: ['api: { type: queue }', 'mailer: { type: workers, queue: api, instances: 1, service time: 100ms }'],
-    fix: ['instances: 1', 'instances: 3'],
+    fix: ['ordered: no', 'ordered: yes'],
   },
   {
     code: 'killed-instance',
@@ -96,19 +149,6 @@ const FACTS: readonly WarningExample[] = [
     fix: ['for 10m', 'for 1s'],
   },
   {
-    code: 'wrong-result',
-    meaning: 'The design could list the check `windows`, `pages` or `locks`, and the run violates it.',
-    components: [
-      'api: { type: stream, checkpoint interval: 3s }',
-      'sums: { type: window aggregator, source: api, size: 500ms, emit: immediately }',
-    ],
-    faults: '{ crash: sums, at: 5500ms, for: 500ms }',
-    fix: ['emit: immediately', 'emit: on checkpoint'],
-  },
-];
-
-const OBJECTIVES: readonly WarningExample[] = [
-  {
     code: 'hidden-miss',
     meaning:
       'An SLO holds in total, but a client group, an endpoint, a shard, the reads, the writes or a period of 10 s misses it by more than chance explains (G-test). An SLO for that scope or with a window takes precedence. With a `recovery` limit, faults and the time to recover from them do not count. Slow periods count only in a run with a fault or a planned change.',
@@ -131,34 +171,6 @@ const OBJECTIVES: readonly WarningExample[] = [
     fix: ['queue delay < 1s', 'completion time < 10s'],
   },
   {
-    code: 'short-run',
-    meaning:
-      'The run has [too few requests](check-behaviour.md#too-few-requests) for an SLO, ends before a peak or during a release, or is too large for the [longer run](check-behaviour.md#steady-state) that its end calls for.',
-    components: ['api: { type: server }'],
-    checks: 'availability: 99.9%',
-    fix: ['rate: 20/s', 'rate: 400/s'],
-  },
-];
-
-const LATE_COURIER = [
-  'api: { type: server, calls: { sms: { timeout: 100ms, retries: 8 } } }',
-  'sms: { type: courier, cores: unlimited, service time: exponential 40ms }',
-];
-
-const FLAWS: readonly WarningExample[] = [
-  {
-    code: 'ineffective-setting',
-    meaning: 'An option, a call, an action or a fault cannot take effect where it stands.',
-    components: ['api: { type: server, calls: [{ db: { for: reads } }, db] }', 'db: { type: kv store }'],
-    fix: ['for: reads', 'as: read'],
-  },
-  {
-    code: 'ambiguous-value',
-    meaning: 'A number or a spelling has two readings.',
-    components: ['api: { type: server, threads: 1.000 }'],
-    fix: ['1.000', '1000'],
-  },
-  {
     code: 'misrouted-work',
     meaning:
       'Groups of workers with different effects share a queue, or a load balancer sends an endpoint to a server that lacks it.',
@@ -174,14 +186,6 @@ const FLAWS: readonly WarningExample[] = [
       'calls: bank }\n  packer: { type: workers, queue: orders',
       'calls: [bank, paid] }\n  paid: { type: queue }\n  packer: { type: workers, queue: paid',
     ],
-  },
-  {
-    code: 'unplaced-component',
-    meaning:
-      'A zone or a region fails, and a component does not say where it runs. Clients and outside providers need not.',
-    components: ['api: { type: server, zones: a, calls: db }', 'db: { type: kv store }'],
-    faults: '{ zone outage: a, at: 3s, for: 300ms }',
-    fix: ['kv store', 'kv store, zones: a'],
   },
   {
     code: 'distant-instances',
@@ -203,21 +207,6 @@ const FLAWS: readonly WarningExample[] = [
     fix: ['pool: 20', 'pool: 15'],
   },
   {
-    code: 'hidden-duplicates',
-    meaning:
-      'A component has ignored a repeated effect only because it deduplicates by default, or for longer than its product does.',
-    components: LATE_COURIER,
-    fix: ['type: courier', 'type: courier, deduplication: yes'],
-  },
-  {
-    code: 'optimistic-default',
-    meaning:
-      'A check is violated when the run is repeated without an [optimistic default](yaml-behaviour.md#optimistic-defaults).',
-    components: LATE_COURIER,
-    checks: 'effects: exactly once',
-    fix: ['type: courier', 'type: courier, deduplication: yes'],
-  },
-  {
     code: 'no-traffic',
     meaning: 'No request or job reaches a component. A dead-letter queue, and what only it feeds, may be idle.',
     components: ['api: { type: server, calls: { db: { share: 0.001% } } }', 'db: { type: kv store }'],
@@ -225,11 +214,11 @@ const FLAWS: readonly WarningExample[] = [
   },
 ];
 
-/** The examples by the source of their warning. */
+/** The examples by the heading of their class. */
 export const WARNING_EXAMPLES: Readonly<Record<string, readonly WarningExample[]>> = {
-  'Facts of the run': FACTS,
-  'Your own objectives': OBJECTIVES,
-  'Flaws in the design': FLAWS,
+  Violations: VIOLATIONS,
+  Gaps: GAPS,
+  Advice: ADVICE,
 };
 
 export const designText = ({ components, faults, checks = 'availability: 90%' }: WarningExample): string =>

@@ -2,7 +2,7 @@
 import type { SavedState, ServiceState } from '../../programs/clients/load/service-state.ts';
 import { isSafeMethod } from '../../programs/os/protocols/http.ts';
 import { maskedRoute } from '../../programs/os/protocols/masks.ts';
-import { warning, type Warning } from '../../sim/base/warning.ts';
+import { diagnostic, type Diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
 import { UndoLog } from '../base/undo-log.ts';
 import { canonical, fieldOf, type HttpStubCall, type StubRequest } from './call.ts';
 import { filled, type Route } from './routes.ts';
@@ -18,7 +18,6 @@ export interface Reply {
 }
 
 const KEY_HEADER = /(^|-)idempoten(cy|ce)-(key|token)$|^paypal-request-id$/;
-const MAX_LISTED = 8;
 
 const failure = (status: number, type: string, message: string): Reply => ({
   status,
@@ -49,7 +48,7 @@ export class Stub implements ServiceState {
     const request = { ...received, route: route?.name, params: route?.match(method, path) ?? {} };
     const record = (reply: Reply, tookEffect = false): Reply => {
       this.calls.push({ ...request, status: reply.status, tookEffect });
-      if (route === undefined) this.unmatched.add(`'${method} ${maskedRoute(path)}'`);
+      if (route === undefined) this.unmatched.add(`${method} ${maskedRoute(path)}`);
       return reply;
     };
     if (route === undefined)
@@ -83,17 +82,11 @@ export class Stub implements ServiceState {
     });
   }
 
-  warnings(machine: string): readonly Warning[] {
-    const names = [...this.unmatched];
-    if (names.length === 0) return [];
-    const list = `${names.slice(0, MAX_LISTED).join(', ')}${names.length > MAX_LISTED ? ' and more' : ''}`;
-    return [
-      warning(
-        'missing-response',
-        machine,
-        `the stub ${machine} has no response for ${list}, and returned 404. Add each to its responses, or '*' for any request`,
-      ),
-    ];
+  warnings(machine: string): readonly Diagnostic[] {
+    return [...this.unmatched].map((cause) => {
+      const message = `the stub ${machine} has no response for '${cause}', and returned 404. Add it to its responses, or '*' for any request`;
+      return diagnostic('missing-response', machine, message, { cause });
+    });
   }
 
   private execute(route: Route, request: StubRequest): readonly [reply: Reply, tookEffect: boolean] {

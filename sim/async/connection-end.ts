@@ -97,6 +97,7 @@ export abstract class End {
   send(kind: Kind, data?: unknown, name: string = kind): void {
     const { world, index } = this.node;
     const to = this.peer.node;
+    world.guards.probe?.acted(this.node, `sends ${name}`, this.shown(data));
     const segment = new ConnectionSegment(this, kind, this.sent++, data);
     const stream = to === this.node ? undefined : world.network.stream(this.node, to);
     const message = world.messages.of(name);

@@ -61,7 +61,7 @@ class EmitterEnd extends End {
     this.earlyClose = undefined;
     if (earlyClose !== undefined) this.announce(earlyClose.error);
     if (unread.length > 0 && emitter !== undefined && (emitter.listenerCount('data') > 0 || 'onmessage' in emitter))
-      this.owner?.loop.warn(
+      this.owner?.loop.noteMisuse(
         'connection',
         "a connection's messages wait for a listener: use connection.on('message', …)",
         this.site,

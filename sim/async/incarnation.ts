@@ -9,6 +9,7 @@ import { CallError } from '../world/call-error.ts';
 import { createCall, duration } from '../world/create-call.ts';
 import { EventKind } from '../world/event-kind.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
+import { returnedRejection } from '../world/guards/actor-guard.ts';
 import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
 import { withoutStores } from './async-context.ts';
@@ -170,12 +171,8 @@ export class Incarnation {
     const answer = (value: unknown): void => {
       if (!loop.admits(`replies to ${message}`, value)) return;
       if (served !== undefined) return world.later(node, () => reply.succeed(value));
-      if (value instanceof CallError && !(value instanceof Error))
-        loop.warn(
-          `reply to ${message}`,
-          `the handler of ${message} returns reject(…), which its caller takes for a result: throw it`,
-          this.listenSite,
-        );
+      if (isRequest && value instanceof CallError && !(value instanceof Error))
+        loop.noteMisuse(`reply to ${message}`, returnedRejection(node.role, message), this.listenSite);
       // The sender of a one-way message gets no reply.
       const copy = isRequest ? copyData(loop, value, 'the reply to', message, { site: this.listenSite }) : undefined;
       world.later(node, () => reply.succeed(copy));

@@ -29,6 +29,7 @@ function runtimeOf(world: World): Runtime {
     const beginTurns = (): void => void (runtime.turns = new Turns(world));
     world.guards.beforeBoot = beginTurns;
     world.observers.push({
+      isPartOfSystem: true,
       handled(): void {},
       crashed: ({ index }) => runtime.incarnations[index]?.connections.crashed(),
     });

@@ -165,9 +165,9 @@ export class NodeLoop implements EventLoop {
     }
   }
 
-  /** Warns about a use of the API that is probably a mistake, once for each role and subject. */
-  warn(subject: string, text: string, site: Error | undefined): void {
-    this.host.warn('async-api', `${this.node.role}: ${subject}`, text, () => site);
+  /** Notes a use of the API that cannot mean anything. It is an error in the scenario, which the run throws at its end. */
+  noteMisuse(what: string, text: string, site: Error | undefined): void {
+    this.node.world.guards.noteMisuse(this.node, what, text, site);
   }
 
   resourceCreated(type: string, resource: object): void {
@@ -199,6 +199,7 @@ export class NodeLoop implements EventLoop {
   /** Like `admits`, for a message or a write. */
   admitsEffect(action: string, data?: unknown): boolean {
     this.effects++;
+    this.node.world.guards.probe?.acted(this.node, action, data);
     return this.admits(action, data);
   }
 

@@ -1,5 +1,4 @@
 /** Records the operations of one incarnation in the history. */
-import type { OptionFields } from '../base/options.ts';
 import type { Invocation } from '../history/history.ts';
 import { SleepOp } from '../world/call.ts';
 import { CallError } from '../world/call-error.ts';
@@ -10,30 +9,12 @@ import type { NodeLoop } from './node-loop.ts';
 import { copyObserved, isPromise } from './payloads.ts';
 import { NEVER_SETTLES } from './storage.ts';
 
-const FIELDS: OptionFields<Invocation> = {
-  f: 'the name of the operation',
-  key: true,
-  input: true,
-  endpoint: true,
-  shards: true,
-  intended: true,
-  background: true,
-  essential: true,
-  afterLoad: true,
-  longPoll: true,
-};
-
 /** A check would see an operation without its argument, and report a violation or miss one. */
 function checkInvocation(loop: NodeLoop, invocation: Invocation): void {
   const { input, longPoll = false } = invocation;
   if (typeof longPoll !== 'boolean') loop.reject('node.operation expects longPoll to be true or false');
   if (isPromise(input))
     loop.reject('the input of node.operation is a promise, whose value would be lost: await it first');
-  for (const field in invocation) {
-    if (Object.hasOwn(FIELDS, field)) continue;
-    const text = `node.operation ignores the field ${field}: pass the arguments as key and input`;
-    loop.warn(`operation ${field}`, text, loop.site());
-  }
 }
 
 export class Operations {
@@ -83,8 +64,9 @@ export class Operations {
     busySessions.add(session);
     const { effects } = loop;
     const hadNoEffect = loop.web?.watchEffects();
+    if (!invocation.longPoll) hangs.begin(node, id);
     try {
-      const output = await (invocation.longPoll ? work() : hangs.begin(node, id, work));
+      const output = await work();
       if (loop.admits('completes', output))
         node.world.complete(node, id, 'ok', copyObserved(loop, output, 'output'), undefined);
       return output;

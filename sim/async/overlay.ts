@@ -47,8 +47,6 @@ export class SharedObject {
     const remedy = 'pass the value to node.show, and read it with view.state';
     if (this.diverged.has(key))
       throw new SetUpError(name, 'a read outside the nodes', `none, because each boot has its own value: ${remedy}`);
-    const text = `${name} belongs to the boot that has set it, and other code gets only the last value: ${remedy}`;
-    this.host.warn('shared-state', name, text);
     return Reflect.get(this.writers.get(key) as object, key);
   }
 

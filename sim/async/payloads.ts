@@ -23,7 +23,7 @@ function jsonOf(instance: object): unknown {
 
 /**
  * Returns the copy of an operation's input or output. Checks compare these, so an instance with only private fields becomes
- * its `toJSON()`. Without one, it gets a warning in an input. An output may be anything that a call happens to return.
+ * its `toJSON()`. Without one, it is a mistake in an input. An output may be anything that a call happens to return.
  */
 export function copyObserved<T>(loop: NodeLoop, value: T, part: 'input' | 'output'): T {
   if (typeof value !== 'object') return value;
@@ -33,7 +33,7 @@ export function copyObserved<T>(loop: NodeLoop, value: T, part: 'input' | 'outpu
     if (json !== instance) return json;
     if (part === 'input') {
       const text = `checks cannot compare the private fields of a ${instance.constructor.name} in an operation: give it a toJSON(), or use plain data`;
-      loop.warn('private fields in an operation', text, loop.site());
+      loop.noteMisuse('private fields in an operation', text, loop.site());
     }
     return publicFieldsOf(instance);
   });
@@ -78,8 +78,8 @@ interface Origin {
 /**
  * Returns the copy of a message or a stored value. `kind` and `name` describe it, as in `the message` and `vote`.
  *
- * A promise lacks its `await`, which is an error. A function or a class's promise may be a harmless part of an object, so it gets
- * a warning, and only a call of the function's copy is an error.
+ * A promise lacks its `await`, and a function its call. In a class instance, either is a part of the object's behaviour, which no
+ * network carries. Only a call of the function's copy is then an error.
  */
 export function copyData<T>(loop: NodeLoop, value: T, kind: string, name: string, origin: Origin = {}): T {
   if (typeof value !== 'object' && typeof value !== 'function') return value;
@@ -89,27 +89,20 @@ export function copyData<T>(loop: NodeLoop, value: T, kind: string, name: string
   if (!hasPromise && !hasFunction) return copy as T;
   const placeOf = (path: string): string =>
     `${path === '' ? '' : `the field ${path.replace(/^\./, '')} of `}${kind} ${name}`;
-  const warn = (path: string, type: string): void =>
-    loop.warn(
-      `${type} in ${kind}`,
-      `${placeOf(path)} is ${type}, which cannot leave the node's memory: use plain data`,
-      origin.site ?? loop.site(),
-    );
-  if (hasPromise)
-    for (const field of fieldsOf({ path: '', value, isInInstance: false, replace() {} })) {
-      if (!isPromise(field.value)) continue;
-      if (!field.isInInstance)
-        loop.reject(`${placeOf(field.path)} is a promise, whose value would be lost: await it first`);
-      warn(field.path, 'a promise');
-    }
+  const functionAt = (path: string): string =>
+    `${placeOf(path)} is a function, which cannot leave the node's memory: call it, or use plain data`;
+  for (const { path, value: part, isInInstance } of fieldsOf({ path: '', value, isInInstance: false, replace() {} })) {
+    if (isInInstance) continue;
+    if (isPromise(part)) loop.reject(`${placeOf(path)} is a promise, whose value would be lost: await it first`);
+    if (typeof part === 'function' && !path.endsWith('.toJSON'))
+      loop.noteMisuse(`a function in ${kind}`, functionAt(path), origin.site ?? loop.site());
+  }
   for (const field of fieldsOf({ path: '', value: copy, isInInstance: false, replace: (next) => void (copy = next) })) {
     if (typeof field.value !== 'function') continue;
-    warn(field.path, 'a function');
     // A snapshot of the receiver's state may call it, as with `toJSON`.
     field.replace(function (this: unknown): unknown {
-      const text = `${placeOf(field.path)} is a function, which cannot leave the node's memory: use plain data`;
       const caller = loop.host.node?.eventLoop as NodeLoop | undefined;
-      return caller === undefined ? { ...Object(this) } : caller.reject(text);
+      return caller === undefined ? { ...Object(this) } : caller.reject(functionAt(field.path));
     });
   }
   return copy as T;

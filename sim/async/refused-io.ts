@@ -44,7 +44,7 @@ const blockingWait: Replacement = {
     const result: unknown = Reflect.apply(original, self, args);
     const text = 'Atomics.wait blocks for real time, while the virtual clock stands still: await a timer instead';
     if (result === 'timed-out' && currentLoop() !== undefined && !isRunnersOwn(host.site()))
-      host.warn('host-time', 'Atomics.wait', text);
+      host.noteGap('host-time', 'Atomics.wait', text);
     return result;
   },
 };

@@ -35,12 +35,16 @@ export class ShownState {
     const { loop, stateOf, site } = this;
     this.isChecked = true;
     if (state === undefined && !RETURNS.test(String(stateOf)))
-      loop.warn('show', 'the function of node.show has no return, so checks see no state: write () => ({ … })', site);
+      loop.noteMisuse(
+        'show',
+        'the function of node.show has no return, so checks see no state: write () => ({ … })',
+        site,
+      );
     if (!isObject(state) || isInstance(state)) return;
     // A promise that differs in a second call is the result of an async function.
     for (const [field, { value }] of Object.entries(Object.getOwnPropertyDescriptors(state)))
       if (isPromise(value) && value !== Reflect.get(Object(stateOf()), field))
-        loop.warn(
+        loop.noteMisuse(
           `show ${field}`,
           `the field ${field} of node.show is a promise, which no check can read: show its value`,
           site,

@@ -19,7 +19,13 @@ type Expected<V> = [V] extends [(...args: never[]) => unknown]
     ? `a list ${string}`
     : `${string} ${string}`;
 
-/** Lists all options of a type: `true` for an optional one, and a description of the expected value for a required one. */
+/** Describes an optional flag. A string such as `'false'` would otherwise count as true. */
+const FLAG = 'true or false';
+
+/**
+ * Lists all options of a type: `true` for an optional one, `'true or false'` for an optional flag, and a description of the
+ * expected value for a required one.
+ */
 export type OptionFields<T> = {
   readonly [K in KeyOf<T>]: K extends keyof T
     ? {} extends Pick<T, K>
@@ -55,7 +61,14 @@ export function checkOptions<T>(given: T, known: Readonly<Record<string, string 
 }
 
 function fits(value: unknown, expected: string): boolean {
+  if (expected === FLAG) return value === undefined || typeof value === 'boolean';
   if (expected.startsWith('a function ')) return typeof value === 'function';
   if (expected.startsWith('a list ')) return Array.isArray(value);
   return value !== undefined;
+}
+
+/** @throws ConfigError if `field` is set without the option `needed`, without which it has no effect. */
+export function requireWith<T>(options: T, field: keyof T & string, needed: keyof T & string, where: string): void {
+  if (options[field] !== undefined && options[needed] === undefined)
+    throw new ConfigError(`${where}.${field}`, options[field], `no value, because it has no effect without ${needed}`);
 }

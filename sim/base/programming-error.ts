@@ -12,10 +12,25 @@ const WRONG_TYPE = [
 ];
 
 /** Returns whether V8 has thrown the error, or an assertion of `node:assert`, Chai, Vitest or Jest. */
-export function isProgrammingError(error: unknown): boolean {
-  if (!isObject(error)) return false;
+function isProgrammingError(error: object): boolean {
   const { name, message } = error as Error;
   if (name === 'ReferenceError' || name === 'AssertionError' || 'matcherResult' in error) return true;
   if (name === 'RangeError') return message === 'Maximum call stack size exceeded';
   return name === 'TypeError' && WRONG_TYPE.some((pattern) => pattern.test(message));
+}
+
+/** Returns the errors in a `SuppressedError`, an `AggregateError` or a `cause`. It calls no getter. */
+const wrappedIn = (error: object): unknown[] =>
+  ['error', 'suppressed', 'errors', 'cause'].flatMap((field) => Object.getOwnPropertyDescriptor(error, field)?.value);
+
+/** Returns the outermost programming error among a thrown value and the errors that it wraps. */
+export function programmingErrorIn(thrown: unknown): object | undefined {
+  // Iteration visits the values that are added to the set, and each only once, so a cycle ends.
+  const errors = new Set([thrown]);
+  for (const error of errors) {
+    if (!isObject(error)) continue;
+    if (isProgrammingError(error)) return error;
+    for (const inner of wrappedIn(error)) errors.add(inner);
+  }
+  return undefined;
 }

@@ -58,11 +58,26 @@ function framesOf(site: Error | undefined): Frame[] {
 /** Returns the frames outside Orrery and Node, the innermost first. `own` is an error that the engine has created. */
 function foreignFrames(site: Error | undefined, own: Error | undefined, ownFolders: readonly string[]): Frame[] {
   const frames = framesOf(site);
-  const root = ROOT.exec((own === site ? frames : framesOf(own))[0]?.file ?? '')?.[1];
-  if (root === undefined) return [];
-  const isOwn = (file: string): boolean =>
-    file.startsWith(root) && ownFolders.some((one) => file.startsWith(one, root.length));
-  return frames.filter(({ file }) => !file.startsWith('node:') && !isOwn(file));
+  const root = rootOf(own === site ? frames : framesOf(own));
+  return root === undefined
+    ? []
+    : frames.filter(({ file }) => !file.startsWith('node:') && !isIn(file, root, ownFolders));
+}
+
+const rootOf = (ownFrames: readonly Frame[]): string | undefined => ROOT.exec(ownFrames[0]?.file ?? '')?.[1];
+
+const isIn = (file: string, root: string, folders: readonly string[]): boolean =>
+  file.startsWith(root) && folders.some((one) => file.startsWith(one, root.length));
+
+export type Author = 'node' | 'orrery' | 'package' | 'user';
+
+/** Returns whose code a file has. `own` is an error that the engine has created. */
+export function authorOf(location: string, own: Error): Author {
+  if (location.startsWith('node:')) return 'node';
+  const file = location.replaceAll('\\', '/').replace(/^file:\/\//, '');
+  const root = rootOf(framesOf(own));
+  if (root === undefined || isIn(file, root, OWN_FOLDERS)) return 'orrery';
+  return file === '' || file.includes('/node_modules/') ? 'package' : 'user';
 }
 
 /** Returns the frames outside Orrery, Node and packages, the innermost first. See `sourceLines` for `own`. */

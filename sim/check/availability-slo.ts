@@ -65,13 +65,13 @@ export interface ErrorRateSloOptions extends WindowOption {
 const AVAILABILITY_OPTIONS: OptionFields<AvailabilitySloOptions> = {
   atLeast: 'a fraction such as 0.999',
   window: true,
-  exclusive: true,
+  exclusive: 'true or false',
   name: true,
 };
 const ERROR_RATE_OPTIONS: OptionFields<ErrorRateSloOptions> = {
   atMost: 'a fraction such as 0.01',
   window: true,
-  exclusive: true,
+  exclusive: 'true or false',
   name: true,
 };
 

@@ -39,7 +39,7 @@ const CALL_SCOPE: OptionFields<CallScope> = {
   nodes: 'a list of the nodes that receive the calls',
   callers: true,
   endpoint: true,
-  failover: true,
+  failover: 'true or false',
 };
 
 interface Payload {

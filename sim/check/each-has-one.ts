@@ -4,7 +4,7 @@
  * Use it for work that one component passes to another through queues or logs. It takes O(causes + effects).
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { undecided } from '../base/undecided.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
 import type { Check, RunView } from './core/check.ts';
 import { withPending } from './core/pending.ts';
 import { notEvaluated } from './core/not-evaluated.ts';

@@ -4,7 +4,7 @@
  * At the end of the run, the check compares the operations with their effects, such as the entries of a ledger. It
  * takes O(operations + effects).
  */
-import { undecided } from '../base/undecided.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
 import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';

@@ -2,7 +2,7 @@
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import { requireSynchronous } from '../base/synchronous.ts';
 import { truncate } from '../base/text.ts';
-import { unevaluated } from '../base/undecided.ts';
+import { unevaluated } from '../base/diagnostics/undecided.ts';
 import type { Check, CheckRun, PredicateResult, RunView } from './core/check.ts';
 import { watchInputs } from './core/constant-inputs.ts';
 import type { Verdict } from './core/verdict.ts';

@@ -5,7 +5,7 @@
  * values must be unique. The check takes O(operations).
  */
 import { groupBy } from '../base/collections.ts';
-import { undecided } from '../base/undecided.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
 import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';

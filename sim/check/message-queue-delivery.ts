@@ -8,7 +8,7 @@
  * Producers must record `publish` operations and consumers `process` operations, each with the message id as input.
  * A message with a derived id, such as `users-7/1`, belongs to the publish of `users-7`.
  */
-import { undecided } from '../base/undecided.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
 import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
@@ -71,7 +71,7 @@ export interface QueueDeliveryOptions {
 
 const QUEUE_DELIVERY_OPTIONS: OptionFields<QueueDeliveryOptions> = {
   contents: 'a function from the view of a run to the contents of the broker',
-  atMostOnce: true,
+  atMostOnce: 'true or false',
   subscriber: true,
   late: true,
   published: true,

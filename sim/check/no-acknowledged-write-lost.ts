@@ -5,7 +5,7 @@
  * unacknowledged survivors + lost. An unacknowledged survivor is fine, because its outcome was unknown. A survivor that
  * no client wrote is a violation. Leave time after the last fault for the system to settle.
  */
-import { undecided } from '../base/undecided.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
 import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';

@@ -1,6 +1,6 @@
 /** Decides the recovery check for all requests together, for each endpoint, for reads and writes, and for the keys of each shard. */
 import { durationText, ms, s, type Micros } from '../base/time.ts';
-import { undecided } from '../base/undecided.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
 import type { Operation } from '../history/operation.ts';
 import { ByRequestClass, className, covers, isWhole, type RequestClass } from '../history/request-classes.ts';
 import { answerableRequests, ClassRecovery, deadShards, isAnswerable } from './class-recovery.ts';

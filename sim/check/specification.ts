@@ -218,7 +218,7 @@ const SPECIFICATION_OPTIONS: OptionFields<SpecificationOptions<never>> = {
   init: 'a function that returns the initial state',
   step: 'a function of a state and a call',
   observers: true,
-  byClient: true,
+  byClient: 'true or false',
 };
 
 /**

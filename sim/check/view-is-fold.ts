@@ -8,7 +8,7 @@
  */
 import { builtInTypeOf } from '../base/built-in.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { undecided } from '../base/undecided.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
 import { comparableJson } from '../base/comparable.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';

@@ -1,5 +1,5 @@
 /** Performs the calls of the class, and records them in the history. */
-import { isProgrammingError } from '../base/programming-error.ts';
+import { programmingErrorIn } from '../base/programming-error.ts';
 import { plural } from '../base/text.ts';
 import { assertionLogOf, type Asserter } from '../check/core/assertions.ts';
 import { recordCompletion, recordInvocation } from '../world/client-operations.ts';
@@ -167,11 +167,13 @@ export class Call {
 
   private fail(error: unknown, verb: string): void {
     const { journal, span } = this;
-    const text = `${verb} ${describeError(error)}`;
-    journal.add('failure', text, { span, source: journal.originOf(error) });
+    const bug = programmingErrorIn(error);
+    const wrapped = bug === undefined || bug === error ? '' : `, which wraps ${describeError(bug)}`;
+    const text = `${verb} ${describeError(error)}${wrapped}`;
+    journal.add('failure', text, { span, source: journal.originOf(bug ?? error) });
     this.settle('failed', describeError(error));
-    if (!isProgrammingError(error)) return;
-    const violation = { kind: 'programming error', subject: errorSubject(error), operations: [this.operation] };
+    if (bug === undefined) return;
+    const violation = { kind: 'programming error', subject: errorSubject(bug), operations: [this.operation] };
     journal.guarantee(NO_PROGRAMMING_ERROR).violate({ ...violation, sentence: `${this.label} ${text}`, span });
   }
 

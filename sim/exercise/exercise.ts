@@ -102,7 +102,7 @@ class ExerciseChecks implements DefaultChecks {
     return sessions.get(this.world)?.record;
   }
 
-  finish({ faults }: RunView, _hasOwnChecks: boolean, _faultless: unknown, extend: Extend): readonly Verdict[] {
+  finish({ faults }: RunView, _faultless: unknown, extend: Extend): readonly Verdict[] {
     if (faults.length > 0)
       throw new ConfigError(
         'faults',

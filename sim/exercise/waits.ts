@@ -1,5 +1,5 @@
 /** The waits of an exercise. They use no global timer, which a test may have replaced. */
-import { timersIn } from '../async/hangs.ts';
+import { timersIn } from '../async/extension.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
 import { plural } from '../base/text.ts';
 import { hours, ms, type Micros } from '../base/time.ts';

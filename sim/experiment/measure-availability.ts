@@ -23,7 +23,7 @@ import { afterFailover, defaultWindow } from '../run/outage.ts';
 import { withWorld } from '../run/with-world.ts';
 import { pairsOf, runWithFault } from './fault-scan.ts';
 import { runMetrics } from './run-metrics.ts';
-import { warningsIn, type RunNotes } from './run-notes.ts';
+import { harmIn, type RunNotes } from './run-notes.ts';
 
 /** The redundant instances of one component, as plain data. */
 export interface ComponentInstances {
@@ -153,11 +153,14 @@ export function measureAvailability(scenario: Scenario, options: MeasureAvailabi
       lost: Math.max(0, failed - failedAnyway),
       of: requestsIn(result, at, Infinity).length,
       counted: Object.fromEntries(counters.map((counter) => [counter, total(result, counter) - total(calm, counter)])),
-      ...warningsIn(result),
+      ...harmIn(result),
     };
   };
   // A repair takes much longer than this run. Its short fault stands for the time in which the failure is known.
-  const known = withWorld(scenario, (world) => world.links({ resetOnCrash: true }));
+  const known = withWorld(scenario, (world) => {
+    world.links({ resetOnCrash: true });
+    world.exceptions.set('ineffective-setting links.resetOnCrash', 'intended');
+  });
   const down = (kind: FaultTrial['kind'], name: string, nodes: readonly string[]): FaultTrial =>
     trial(kind, name, nodes, runWithFault(known, scan, { kind: 'kill', nodes }));
   const failures = machines.flatMap((part) => setsDown(part).map((nodes) => down('machines', part.part, nodes)));

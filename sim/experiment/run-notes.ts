@@ -1,17 +1,22 @@
 /** The facts of a run that an experiment reports beside its metrics. */
-import { isAboutWork, onePerSubject, warning, type Warning } from '../base/warning.ts';
+import { isAboutWork, onePerSubject, warningKey, type Warning } from '../base/diagnostics/warning.ts';
 import type { Verdict } from '../check/core/verdict.ts';
+import { readParams } from '../run/params.ts';
 import type { RunResult } from '../run/result.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { scenarioWarnings } from '../run/warnings.ts';
 
 export interface RunNotes {
-  /** The mistakes in actors, and the work that was lost or repeated if no check covers it. */
+  /** The mistakes in actors, and the advice about work. */
   readonly warnings?: readonly Warning[];
   /** The checks that were violated or undecided, each with its first message. */
   readonly unmet?: readonly Pick<Verdict, 'check' | 'status' | 'message' | 'reason'>[];
 }
 
-export function warningsIn({ diagnostics, actorWarnings = [] }: RunResult): Pick<RunNotes, 'warnings'> {
-  const mistakes = actorWarnings.map(({ code, subject, message }) => warning(code, subject, message));
+const SAFETY: readonly Verdict['kind'][] = ['always', 'history'];
+
+function warningsIn({ diagnostics, actorWarnings = [] }: RunResult): Pick<RunNotes, 'warnings'> {
+  const mistakes = actorWarnings.map(({ code, subject, message }) => ({ code, subject, message }));
   const warnings = [...mistakes, ...diagnostics.filter(isAboutWork)];
   return warnings.length === 0 ? {} : { warnings };
 }
@@ -26,4 +31,25 @@ export function notesOf(result: RunResult, earlier: RunNotes = {}): RunNotes {
       unmet.push({ check, status, message, ...(reason && { reason }) });
   }
   return { ...(warnings.length > 0 && { warnings }), ...(unmet.length > 0 && { unmet }) };
+}
+
+/** Returns the notes of a run with an injected fault. The fault excuses a missed SLO, but not a violation of safety. */
+export function harmIn(result: RunResult): RunNotes {
+  const verdicts = result.verdicts.filter(({ status, kind }) => status === 'violated' && SAFETY.includes(kind));
+  return notesOf({ ...result, verdicts });
+}
+
+/** Returns the warnings that all `configurations` have. An option that matters in one of them is not reported. */
+export function commonWarnings(
+  scenario: Pick<Scenario, 'params' | 'warnings'>,
+  configurations: readonly Readonly<Record<string, unknown>>[],
+): readonly Warning[] {
+  let common: readonly Warning[] | undefined;
+  for (const params of configurations) {
+    const own = scenarioWarnings(scenario, readParams(scenario.params, params));
+    const keys = new Set(own.map(warningKey));
+    common = common?.filter((one) => keys.has(warningKey(one))) ?? own;
+    if (common.length === 0) break;
+  }
+  return common ?? [];
 }

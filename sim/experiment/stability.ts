@@ -11,21 +11,22 @@ import { canonicalJson } from '../base/json.ts';
 import { checkOptions } from '../base/options.ts';
 import type { Micros } from '../base/time.ts';
 import { schedule, scheduleJson } from '../faults/core/schedule.ts';
-import { aftermathOf, isOverloaded, type Aftermath } from '../run/aftermath.ts';
+import { aftermathOf, confirmedAftermath, isOverloaded, type Aftermath } from '../run/aftermath.ts';
 import { readParams } from '../run/params.ts';
+import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { withIdleWorld } from '../run/world-of.ts';
 import { KnownMetrics } from './known-metrics.ts';
 import { replicate } from './replications.ts';
-import { SWEEP_OPTIONS, sweepPoints, type SweepOptions, type SweepPoint } from './sweep.ts';
+import { SWEEP_OPTIONS, sweepPoints, withOptionsOfAll, type SweepOptions, type SweepPoint } from './sweep.ts';
 
 /**
  * The class of one cell of a sweep.
  *
  * - `stable`: the system recovers, and no swept fault keeps it down at this load.
  * - `vulnerable`: the system recovers, but another swept fault or another seed keeps it down at this load.
- * - `metastable`: overload keeps the system down after the fault has ended.
+ * - `metastable`: overload keeps the system down after the fault has ended, also in a longer run.
  * - `overloaded`: the system does not sustain this load even without a fault.
  * - `undecided`: the run is too short to tell.
  */
@@ -65,6 +66,7 @@ export function* stabilitySweep(
 ): Generator<SweepPoint, StabilityMap | undefined, void> {
   checkOptions(options, SWEEP_OPTIONS, 'stabilitySweep');
   const points = sweepPoints(scenario, options);
+  const swept = withOptionsOfAll(scenario, options, points);
   const faultParams = faultParamsOf(scenario, options, points);
   const known = new KnownMetrics();
   const systemOf = (at: Params): string => canonicalJson(Object.entries(at).filter(([n]) => !faultParams.includes(n)));
@@ -73,7 +75,7 @@ export function* stabilitySweep(
   for (const at of points) {
     const params = { ...options.params, ...at };
     const outcomes: Outcome[] = [];
-    const replicated = replicate(scenario, params, options, {
+    const replicated = replicate(swept, params, options, {
       known,
       observe(result) {
         if (faultParams.length === 0) return;
@@ -81,7 +83,8 @@ export function* stabilitySweep(
         const key = `${seed} ${systemOf(at)}`;
         if (!overloaded.has(key))
           overloaded.set(key, isOverloaded(run(scenario, { seed, params, faults: [], reruns: false })));
-        outcomes.push(overloaded.get(key) === true ? { status: 'overloaded' } : outcomeOf(aftermathOf(result)));
+        const longer = (extended: string): RunResult => run(swept, { seed: extended, params, reruns: false });
+        outcomes.push(overloaded.get(key) === true ? { status: 'overloaded' } : outcomeOf(result, longer));
       },
     });
     cells.push(cellOf(at, outcomes));
@@ -101,8 +104,11 @@ export function* stabilitySweep(
 const WAITING =
   'goodput is still low at the end, but nothing is overloaded, so a timer such as that of a circuit breaker may still end the outage; make the run longer';
 
-const outcomeOf = (aftermath: Aftermath): Outcome =>
-  aftermath.status === 'not recovered' && aftermath.idle ? { status: 'undecided', reason: WAITING } : aftermath;
+function outcomeOf(result: RunResult, runWith: (seed: string) => RunResult): Outcome {
+  const first = aftermathOf(result);
+  const aftermath = first.status === 'not recovered' ? confirmedAftermath(result, runWith) : first;
+  return aftermath.status === 'not recovered' && aftermath.idle ? { status: 'undecided', reason: WAITING } : aftermath;
+}
 
 /** Classifies a cell by its own runs. Only the other cells show whether a `stable` one is vulnerable. */
 function cellOf(at: Params, outcomes: readonly Outcome[]): StabilityCell {

@@ -2,9 +2,12 @@
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
+import { warningKey, type Warning } from '../base/diagnostics/warning.ts';
 import { findParam, readParams } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
+import { scenarioWarnings } from '../run/warnings.ts';
 import { KnownMetrics } from './known-metrics.ts';
+import { commonWarnings } from './run-notes.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
 
 /** The options of `sweep`. */
@@ -43,9 +46,22 @@ const MAX_POINTS = 10_000;
 export function* sweep(scenario: Scenario, options: SweepOptions): Generator<SweepPoint, void, void> {
   checkOptions(options, SWEEP_OPTIONS, 'sweep');
   const known = new KnownMetrics();
-  for (const at of sweepPoints(scenario, options))
-    yield { ...replicate(scenario, { ...options.params, ...at }, options, { known }), at };
+  const points = sweepPoints(scenario, options);
+  const swept = withOptionsOfAll(scenario, options, points);
+  for (const at of points) yield { ...replicate(swept, { ...options.params, ...at }, options, { known }), at };
   known.check(options.metrics ?? []);
+}
+
+/** An option that takes effect at one point of the grid may be idle at the others, as `backoff` is without `retries`. */
+export function withOptionsOfAll(
+  scenario: Scenario,
+  { params: fixed }: SweepOptions,
+  points: readonly SweepPoint['at'][],
+): Scenario {
+  const configurations = points.map((at) => ({ ...fixed, ...at }));
+  const common = new Set(commonWarnings(scenario, configurations).map(warningKey));
+  const matters = (one: Warning): boolean => one.code !== 'ineffective-setting' || common.has(warningKey(one));
+  return { ...scenario, warnings: (params) => scenarioWarnings(scenario, params).filter(matters) };
 }
 
 /**

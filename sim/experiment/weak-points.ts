@@ -12,7 +12,6 @@ import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
-import type { Warning } from '../base/warning.ts';
 import { isExemptRole } from '../faults/nemesis/limits.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import { classKey } from '../history/request-classes.ts';
@@ -27,7 +26,7 @@ import { topologyOf } from '../run/topology-of.ts';
 import { dataLossOf, type DataLoss } from './data-loss.ts';
 import { pairsOf, runWithFault, withProgress, type FaultScan } from './fault-scan.ts';
 import { faultsAt, sharedResourceFaults, type InjectedFault } from './injected-faults.ts';
-import { notesOf, warningsIn, type RunNotes } from './run-notes.ts';
+import { harmIn, notesOf, type RunNotes } from './run-notes.ts';
 
 /** The options of `weakPoints` and `baselineRun`. */
 export interface WeakPointsOptions {
@@ -96,7 +95,7 @@ export interface BaselineRun extends FaultScan, RunNotes {
 }
 
 /** An injected fault and its effect on clients, compared with the baseline run. */
-export interface FaultImpact extends InjectedFault {
+export interface FaultImpact extends InjectedFault, RunNotes {
   /** The number of successful requests lost compared with the baseline, from the start of the fault. */
   readonly lost: number;
   /** The number of successful requests of the baseline in that period. */
@@ -117,8 +116,6 @@ export interface FaultImpact extends InjectedFault {
   readonly decided?: readonly string[];
   /** The largest loss of acknowledged data that the fault caused, if any. */
   readonly dataLoss?: DataLoss;
-  /** The mistakes in actors, and the work that was lost or repeated in its run, if no check covers it. */
-  readonly warnings?: readonly Warning[];
 }
 
 /**
@@ -276,7 +273,7 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
       stalled.map((work) => resumptionAfter(work, at + baseline.for)),
     ),
     broke: violatedIn(result).filter((check) => !violated.includes(check)),
-    ...warningsIn(result),
+    ...harmIn(result),
     ...(decided.length > 0 && { decided }),
     ...(dataLoss && { dataLoss }),
   };

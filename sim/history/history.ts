@@ -66,7 +66,7 @@ export class History {
   /** The operations that reports need even if the history is dropped. */
   readonly excerpt = new Set<Operation>();
   /** The operations from id `dropped` on. */
-  private readonly stored: Mutable<Operation>[] = [];
+  private stored: Mutable<Operation>[] = [];
   private dropped = 0;
   /** The length of `stored` at which its completed prefix is dropped. */
   private dropAt = Infinity;
@@ -109,6 +109,11 @@ export class History {
   /** Passes the remaining operations, including the pending ones, to the readers of a history that is being dropped. */
   close(): void {
     if (this.dropped > 0) this.drop(this.stored.length);
+  }
+
+  /** Continues with a copy, so that the operations which were read so far stay as they are. */
+  detach(): void {
+    this.stored = this.stored.map((operation) => (operation.outcome === 'pending' ? { ...operation } : operation));
   }
 
   private dropCompleted(): void {

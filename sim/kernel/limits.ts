@@ -26,8 +26,8 @@ export interface Limits {
    */
   readonly maxEventsAtOneInstant: number;
   /**
-   * The wall-clock time after which one event of a custom actor or an async node is considered an endless loop, such as `'1m'`.
-   * It does not limit the whole run.
+   * The wall-clock time after which one event, a function such as `build`, or the final checks are considered an endless loop,
+   * such as `'1m'`. It does not limit the whole run.
    * @defaultValue `'10s'`, or under the command line only `--timeout`.
    */
   readonly eventTimeout?: Duration | undefined;

@@ -3,7 +3,7 @@
  * or name. It never rejects a value: whatever it does not recognise is left for the validation.
  */
 import { isRecord } from '../base/objects.ts';
-import { asWarning, type Warning } from '../base/warning.ts';
+import type { Warning } from '../base/diagnostics/warning.ts';
 import { CHECK_IDS } from './check-ids.ts';
 import { SCENARIO_NAMES } from './scenario-names.ts';
 import { YAML_SPELLINGS } from './yaml-spellings.ts';
@@ -49,9 +49,15 @@ export function migrateSearchFile(stored: unknown): unknown {
   return isBundled && WROTE_OLD_NAMES.test(String(stored['version'])) ? withBundledNames(stored) : stored;
 }
 
-/** Returns the warnings of a result. One from before 0.6.0 has only their messages. */
-export const diagnosticsOf = (result: { readonly diagnostics?: readonly Warning[] }): readonly Warning[] =>
-  result.diagnostics ?? (result as { warnings?: string[] }).warnings?.map(asWarning) ?? [];
+const PAGE_ERROR = /: an uncaught error$/;
+
+/** Returns an entry of orrery.known.yaml with the code and subject that its diagnostic has today. */
+export function migrateAccepted<T extends Pick<Warning, 'code' | 'subject'>>(entry: T): T {
+  const { code, subject } = entry;
+  if (code === 'hidden-duplicates') return { ...entry, code: 'optimistic-default' };
+  const isOfPage = code === 'async-api' && PAGE_ERROR.test(subject);
+  return isOfPage ? { ...entry, code: 'page-error', subject: subject.replace(PAGE_ERROR, '') } : entry;
+}
 
 const DESIGN_IMPORT = /(?<=\.ya?ml\nimport \{ scenarioOf(?: as \w+)? \} from )"orrery\/design"/gi;
 const DESIGN_LISTS = /(scenarioOf\d*\(\{ ?"name":.*?)"components"(: ?\[.*)"checks"(: ?\[.*"broken":)/g;

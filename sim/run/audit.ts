@@ -1,6 +1,6 @@
 /** Audits observe a run as checks do, but have no verdict. They add warnings and a ledger to its result. */
 import type { Micros } from '../base/time.ts';
-import type { Warning } from '../base/warning.ts';
+import type { Warning } from '../base/diagnostics/warning.ts';
 import type { RunView } from '../check/core/check.ts';
 import type { Rerun, Verdict } from '../check/core/verdict.ts';
 import type { Sample } from '../check/core/service-level.ts';

@@ -3,7 +3,7 @@ import { keepCost } from '../base/run-cost.ts';
 import type { Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import { guarded } from '../base/guarded.ts';
 import type { Micros } from '../base/time.ts';
-import { asWarning } from '../base/warning.ts';
+import { asWarning } from '../base/diagnostics/warning.ts';
 import { exerciseIn, routeWarningsIn } from '../check/core/default-checks.ts';
 import type { CheckRunner } from '../check/core/check-runner.ts';
 import type { Check } from '../check/core/check.ts';
@@ -17,7 +17,7 @@ import { scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { EngineStatistics } from '../kernel/engine.ts';
 import type { RequiredRecovery } from './required-recovery.ts';
 import type { HistoryReaders } from './history-readers.ts';
-import { judge } from './judge.ts';
+import { judge, withoutDoubtfulViolations } from './judge.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
 import { lessonOf } from './scenario-labels.ts';
 import { holds, type Scenario } from './scenario.ts';
@@ -83,7 +83,7 @@ export function conclude(
     ...findings.flatMap(({ warnings = [] }) => warnings.map(asWarning)),
   ];
   const judgement = judge(verdicts, diagnostics, world);
-  const judged = run.isAborted ? run : { ...run, verdicts: judgement.verdicts };
+  const judged = run.isAborted ? run : { ...run, verdicts: withoutDoubtfulViolations(judgement.verdicts) };
   return {
     schemaVersion: RESULT_SCHEMA_VERSION,
     version: VERSION,
@@ -114,21 +114,22 @@ export function conclude(
     network: { sent, duplicated, delivered, dropped, inFlight },
     engine,
     ...(world.traffic === undefined ? {} : { traffic: world.traffic.toJSON() }),
-    ...(trace === undefined
-      ? {}
-      : {
-          trace: {
-            ...trace.toData(
-              world.nodes.map((node) => node.id),
-              world.initialStates,
-              engine.reached,
-            ),
-            customNodes: world.nodes.flatMap(({ id, guard }) => (guard === undefined ? [] : id)),
-            wordings: world.nodes.map(wordingOf),
-          },
-        }),
+    ...(trace && { trace: traceDataOf(trace, world, engine) }),
     ...(world.guards.listsState && { finalFields: finalFieldsOf(world) }),
     digest: world.isScreening ? '' : run.isAborted ? world.digest.hex() : digestOf(world),
+  };
+}
+
+function traceDataOf(
+  trace: Trace,
+  { nodes, initialStates }: World,
+  { reached }: EngineStatistics,
+): NonNullable<RunResult['trace']> {
+  const ids = nodes.map(({ id }) => id);
+  return {
+    ...trace.toData(ids, initialStates, reached),
+    customNodes: nodes.flatMap(({ id, guard }) => (guard === undefined ? [] : id)),
+    wordings: nodes.map(wordingOf),
   };
 }
 
@@ -137,9 +138,10 @@ function connectionFields(world: World, { healed, verdicts }: Finished): Partial
   const { afterCrashes, reconnects, usesWeb } = world.network.dead;
   const dueAt = usesWeb ? connectionsDueAt(world) : 0;
   return {
+    ...(world.network.variedTiming && { hasVariedTiming: true }),
     ...(backoff && { backoff }),
-    ...(afterCrashes.length > 0 && { deadConnections: afterCrashes }),
-    ...(reconnects.size > 0 && { reconnects: [...reconnects.values()] }),
+    ...(afterCrashes.length > 0 && { deadConnections: afterCrashes.map((one) => ({ ...one })) }),
+    ...(reconnects.size > 0 && { reconnects: Array.from(reconnects.values(), (one) => ({ ...one })) }),
     ...(dueAt > 0 && { connectionsDueAt: dueAt }),
   };
 }

@@ -13,6 +13,7 @@ import type { World } from '../world/world.ts';
 import type { ChangedRun } from './rerun.ts';
 import type { FaultOutcome } from './result.ts';
 import { callVacuity } from './vacuity.ts';
+import { type Micros } from '../base/time.ts';
 
 export interface EndedRun {
   readonly world: World;
@@ -27,22 +28,52 @@ export interface EndedRun {
   readonly rerun: ChangedRun | undefined;
 }
 
+/** Returns a function that says why a fault is untested, if it is. */
+function missFinder(
+  { world, faults, view }: EndedRun,
+  verdicts: readonly Verdict[],
+): (id: string) => string | undefined {
+  const linked = new Set([...world.network.table.ends()].flat());
+  const isUnused = (id: string): boolean => {
+    const { index, guard, actor } = world.named(id);
+    // The code of a user may be tested on its disk alone.
+    return linked.size > 0 && !linked.has(index) && guard === undefined && actor.spec.process === undefined;
+  };
+  // A fault after the load can still violate a check of stored data.
+  const measuresOnlyRequests = verdicts.every(({ kind }) => kind === 'slo') && !world.history.isDropped;
+  const isAfterLoad = (at: Micros): boolean =>
+    measuresOnlyRequests &&
+    view.operations.every(({ outcome, completedAt }) => outcome !== 'pending' && completedAt < at);
+  return (id) => {
+    const { at, effects, nodes } = faults.find((one) => one.id === id) as FaultOutcome;
+    if (at >= view.end) return 'begins after the end of the run';
+    if (effects === 0) return 'had no effect';
+    if (nodes.length > 0 && nodes.every(isUnused)) return 'hits only nodes that never send or get a message';
+    return isAfterLoad(at) ? 'begins after the last request' : undefined;
+  };
+}
+
 /** A fault on a component is one fault per instance. It has had an effect if any of them has. */
-function missedFaults({ world, planned, faults, view }: EndedRun): readonly Diagnostic[] {
+function missedFaults(run: EndedRun, verdicts: readonly Verdict[]): readonly Diagnostic[] {
+  const { world, planned, faults } = run;
+  // A clock fault has moved the clock, even if the node rightly never reads it.
+  const timed = planned.filter((fault) => fault.after === undefined && familyOf(fault) !== 'clock');
+  if (timed.length === 0) return [];
   const groups = new Map(world.nodes.map(({ id, role, component }) => [id, component?.name ?? role]));
   const byGroup = (field: string, value: unknown): unknown =>
     field === 'id' ? undefined : (groups.get(value as string) ?? value);
-  const hasMissed = (id: string): boolean => faults.some((one) => one.id === id && one.effects === 0);
-  // A clock fault has moved the clock, even if the node rightly never reads it.
-  const timed = planned.filter((fault) => fault.after === undefined && familyOf(fault) !== 'clock');
+  const problemOf = missFinder(run, verdicts);
   const missed = [...groupBy(timed, (fault) => JSON.stringify(fault, byGroup)).values()].filter((alike) =>
-    alike.every(({ id }) => hasMissed(id)),
+    alike.every(({ id }) => problemOf(id) !== undefined),
   );
-  return missed.flat().flatMap(({ id, at }) => {
+  return missed.flat().flatMap(({ id }) => {
     if (exceptionFor(world.exceptions, { code: 'fault-without-effect', subject: id })) return [];
     const fault = `fault ${id} (${faults.find((one) => one.id === id)?.text})`;
-    const problem = at < view.end ? 'had no effect' : 'begins after the end of the run';
-    return diagnostic('fault-missed', id, `${fault} ${problem}, so it is untested. Change its target or its time`);
+    return diagnostic(
+      'fault-missed',
+      id,
+      `${fault} ${problemOf(id)}, so it is untested. Change its target or its time`,
+    );
   });
 }
 
@@ -73,7 +104,7 @@ export function evidenceGaps(run: EndedRun, verdicts: readonly Verdict[]): reado
   if (verdicts.length === 0) return skipped;
   return [
     ...skipped,
-    ...missedFaults(run),
+    ...missedFaults(run, verdicts),
     ...missingFields(run, verdicts),
     ...(planned.length === 0 ? vacuityGaps(callVacuity(world), [], 'this run') : []),
   ];

@@ -1,6 +1,7 @@
 /** Adapts a scenario to a run in which the load performs experiments. */
 import { ConfigError } from '../base/errors.ts';
 import { hours } from '../base/time.ts';
+import { isSetUpGap } from '../check/core/set-up-problems.ts';
 import { EXPERIMENTS, type RunsExperiments, type ExperimentTask } from '../world/experiment.ts';
 import type { World } from '../world/world.ts';
 import type { RunResult } from './result.ts';
@@ -15,7 +16,6 @@ export function runExperiment(
   experiment: ExperimentTask,
   simulate: (adapted: Scenario) => { readonly world: World; readonly result: RunResult },
 ): RunResult {
-  let hasOwnChecks = false;
   const { world: first, result } = simulate({
     ...scenario,
     duration: () => DURATION,
@@ -35,10 +35,7 @@ export function runExperiment(
         );
       return built;
     },
-    checks(built) {
-      hasOwnChecks = scenario.checks(built).length > 0;
-      return [];
-    },
+    checks: () => [],
     faults: () => [],
     audits: () => [],
     steadyState: () => undefined,
@@ -50,14 +47,11 @@ export function runExperiment(
   if (experimented === undefined || experiment.stage === 'proof') return { ...result, experiment };
   // After a gap in the simulation, the programs may not have behaved as they really do.
   const gap = verdicts.find((one) => one.gap !== undefined)?.gap;
-  const spoiled = gap !== undefined && {
-    batches: [],
-    tested: [],
-    untested: [{ code: 'simulation-gap', subject: 'all writes', reason: gap }],
-  };
-  return {
-    ...result,
-    experiment,
-    experimented: { ...experimented, ...(!hasOwnChecks && { warningsOnly: [] }), ...spoiled },
-  };
+  const subject = 'all writes';
+  if (gap !== undefined) {
+    const untested = [{ code: 'simulation-gap', subject, reason: gap }];
+    return { ...result, experiment, experimented: { ...experimented, batches: [], tested: [], untested } };
+  }
+  const gaps = verdicts.filter(isSetUpGap).map(({ type: code, message: reason }) => ({ code, subject, reason }));
+  return { ...result, experiment, experimented: { ...experimented, untested: [...gaps, ...experimented.untested] } };
 }

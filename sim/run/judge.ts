@@ -3,8 +3,9 @@ import { groupBy } from '../base/collections.ts';
 import { ruleOf, type Diagnostic, type GapCode } from '../base/diagnostics/diagnostic.ts';
 import { sift, withIntendedLine } from '../base/diagnostics/exceptions.ts';
 import type { DiagnosticRule } from '../base/diagnostics/rule.ts';
-import { undecided } from '../base/undecided.ts';
-import { warningKey, type Warning } from '../base/warning.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
+import { warningKey, type Warning } from '../base/diagnostics/warning.ts';
+import { withheld } from '../check/core/not-evaluated.ts';
 import type { Verdict, Witness } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';
 
@@ -18,7 +19,7 @@ export interface Judgement {
 /** The diagnostics have one code and subject. */
 function verdictOn(alike: readonly Diagnostic[], rule: DiagnosticRule, { now }: Pick<World, 'now'>): Verdict | [] {
   const [first] = alike;
-  if (first === undefined || rule.severity === 'advice') return [];
+  if (first === undefined || rule.severity === 'advice' || rule.severity === 'error') return [];
   const { code, subject, cause, evidence } = first;
   const scope = subject === '' ? '' : ` (${subject})`;
   const sentence = [...new Set(alike.map(({ message }) => message))].join('. ');
@@ -41,7 +42,12 @@ function verdictOn(alike: readonly Diagnostic[], rule: DiagnosticRule, { now }: 
     };
   }
   const violation = { code, subject, ...(cause !== undefined && { cause }) };
-  const witness: Witness = { sentence, operations: [], violation, ...(evidence ?? { at: now, isFinalState: true }) };
+  const witness: Witness = {
+    sentence: message,
+    operations: [],
+    violation,
+    ...(evidence ?? { at: now, isFinalState: true }),
+  };
   return { ...named, kind: rule.kind, status: 'violated', message, witness };
 }
 
@@ -68,4 +74,13 @@ export function judge(
   const isNew = (one: Verdict): boolean =>
     one.status === 'violated' || verdicts.every(({ check }) => check !== one.check);
   return { verdicts: [...verdicts.map(withGap), ...added.filter(isNew)], warnings: warnings.map(asAdvice) };
+}
+
+/** A violation is no finding if a gap among the verdicts may have caused it. */
+export function withoutDoubtfulViolations(verdicts: readonly Verdict[]): readonly Verdict[] {
+  const gap = verdicts.find(({ reason = '' }) => 'withholdsViolations' in ruleOf(reason));
+  if (gap?.reason === undefined) return verdicts;
+  const { reason, scope } = gap;
+  const why = `it fails in this run, but ${scope} may be the cause`;
+  return verdicts.map((verdict) => (verdict.status === 'violated' ? withheld(verdict, why, reason) : verdict));
 }

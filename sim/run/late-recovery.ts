@@ -5,8 +5,8 @@
  */
 import { diagnostic, type Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import { durationText, instantText, ms, s, type Micros } from '../base/time.ts';
-import { undecided } from '../base/undecided.ts';
-import { warning, type Warning } from '../base/warning.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
+import { warning, type Warning } from '../base/diagnostics/warning.ts';
 import type { RunView } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { GOODPUT_RECOVERS, goodputRecovers } from '../check/goodput.ts';

@@ -8,6 +8,8 @@ import { asyncTraitsOf } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
 import type { World } from '../world/world.ts';
 import type { FaultOutcome, RunResult } from './result.ts';
+import { exceptionFor } from '../base/diagnostics/exceptions.ts';
+import { familyOf } from '../faults/core/traits.ts';
 
 export function printedBy({ output, uses }: World): Pick<RunResult, 'output' | 'uses' | 'serviceRequests'> {
   const { requests, omitted } = output.requestLog;
@@ -43,6 +45,8 @@ export function nodeOutcome(node: Node): RunResult['nodes'][number] {
 export function faultOutcome(fault: Fault, injector: Injector, world: World, timing: string | undefined): FaultOutcome {
   const { count: effects = 0, lostWritesOn } = injector.effects.find((effect) => effect.id === fault.id) ?? {};
   const injected = asInjected(fault, world);
+  const mayMiss =
+    familyOf(fault) !== 'clock' && exceptionFor(world.exceptions, { code: 'fault-missed', subject: fault.id });
   const text = faultText(injected);
   const whole = wholeFaultText(injected);
   return {
@@ -55,6 +59,7 @@ export function faultOutcome(fault: Fault, injector: Injector, world: World, tim
     ...(fault.stays === true && { stays: true }),
     nodes: targetsOf(fault, world.nodes),
     effects,
+    ...(mayMiss && { mayMiss: true }),
     ...(lostWritesOn === undefined ? {} : { lostWritesOn: [...lostWritesOn] }),
     struck: injector.sightings.of(fault.id),
   };

@@ -17,6 +17,7 @@ import { slicesUntil, type EngineStatistics, type Slices } from '../kernel/engin
 import type { Limits } from '../kernel/limits.ts';
 import type { World } from '../world/world.ts';
 import { runsInSearch } from './audit.ts';
+import { confirmResult } from './continuation.ts';
 import type { HangGuard } from './hangs/hang-guard.ts';
 import { HistoryReaders } from './history-readers.ts';
 import { pilotRun, reportingCoverage, type Conclusion, type Pilot, type PilotChecks } from './pilot.ts';
@@ -184,11 +185,14 @@ export function evaluatedPilotRun(
       const recovery = new RequiredRecovery(scenario, world, own, healed, end);
       const { checks } = recovery;
       for (const check of checks.slice(own.length)) board.add(check);
+      world.finalChecks = board;
       const readers = new HistoryReaders(world, board.view);
       const ended = { planned, injector: live.injector, healed, recovery, readers, declared, checks, board, audits };
       return concluding(counts.runToEnd(live, end, limits, guard), (engine) => {
         const plain = { ...ended, engine, params: options.params, isBaseline: false, hasOwnFaults: () => false };
-        verdicts = { faults, result: evaluate(scenario, world, options, { ...plain, run: runForCheck }) };
+        world.mayContinue = planned.every(({ at }) => at < end);
+        const result = evaluate(scenario, world, options, { ...plain, run: runForCheck });
+        if (confirmResult(world, limits, guard)) verdicts = { faults, result };
       });
     };
     return { count: () => counts.count(), finish };

@@ -11,6 +11,7 @@ import type { Fault } from '../faults/core/fault.ts';
 import { LiveFaults } from '../faults/inject/live-faults.ts';
 import { slicesUntil, type Slices } from '../kernel/engine.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
+import { MistakeError } from '../world/guards/mistakes.ts';
 import { StepWatcher, type NodeStep } from '../world/steps.ts';
 import type { World } from '../world/world.ts';
 import { hangGuardOf, type HangGuard } from './hangs/hang-guard.ts';
@@ -120,7 +121,9 @@ export function pilotRun(
     const conclude = guard.run(slicesOf(guard, begin, () => evaluation?.finish(live as LiveFaults, limits, guard)));
     conclude?.();
   } catch (error) {
-    if ((isPilotActing && !isHang(error)) || (error instanceof ConfigError && world.guards.hasAsyncNodes)) throw error;
+    // The run with the pilot's faults finds the line of a mistake.
+    const isOfSetUp = error instanceof ConfigError && !(error instanceof MistakeError) && world.guards.hasAsyncNodes;
+    if ((isPilotActing && !isHang(error)) || isOfSetUp) throw error;
   } finally {
     for (const cleanUp of world.cleanUps.splice(0).reverse()) cleanUp();
   }

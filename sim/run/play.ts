@@ -27,6 +27,7 @@ interface Played {
 /** Handles every event until `end`, in time order or in the order that the director chooses. */
 export function play(world: World, injector: Injector, options: PlayOptions): Played {
   const { directed, withholds, guard } = options;
+  const { probe } = world.guards;
   let thrown: SimulationError | undefined;
   const where = (): string => currentEventText(world);
   // A ConfigError caused by an actor's own code is a failure of the run, like any other exception.
@@ -35,10 +36,12 @@ export function play(world: World, injector: Injector, options: PlayOptions): Pl
   const abort = (error: unknown): void => {
     if (!isActorException(error, world)) throw error;
     thrown = error;
+    world.finalChecks = undefined;
     world.queue.isClosed = true;
   };
   const dispatch = (): void => {
     try {
+      if (probe !== undefined) probe.enter(currentNode(world));
       if (withholds) world.dispatchWithholding();
       else world.dispatch();
     } catch (error) {
@@ -84,29 +87,35 @@ function* slicesOf(
   }
 }
 
-/** Continues after `end` until the exploration of a search has finished. */
-function* slicesWithOvertime(
+function* slicesWithOvertime(world: World, options: PlayOptions, dispatch: () => void): Slices<EngineStatistics> {
+  const { end, limits, guard } = options;
+  const usual = yield* slicesUntil(world.queue, end, limits, dispatch, guard.isSliceOver);
+  const total = sumOf(usual, yield* overtime(world, options, dispatch));
+  // Checks take the time at which the queue was closed for the end of the run.
+  if (total.reached > end) world.queue.isClosed = true;
+  return total;
+}
+
+const sumOf = (earlier: EngineStatistics, later: EngineStatistics): EngineStatistics => ({
+  events: earlier.events + later.events,
+  reached: Math.max(earlier.reached, later.reached),
+  mostAtOneInstant: Math.max(earlier.mostAtOneInstant, later.mostAtOneInstant),
+});
+
+/** Continues after the end, until the exploration of a search or the pending operations have finished. */
+export function* overtime(
   { queue, exploration }: World,
-  { end, limits, guard }: PlayOptions,
+  { limits, guard }: Pick<PlayOptions, 'limits' | 'guard'>,
   dispatch: () => void,
 ): Slices<EngineStatistics> {
-  let total = yield* slicesUntil(queue, end, limits, dispatch, guard.isSliceOver);
+  let total: EngineStatistics = { events: 0, reached: 0, mostAtOneInstant: 0 };
   while (exploration.isRunning?.() === true && !queue.isClosed && queue.now < limits.maxTime) {
-    const { events, reached, mostAtOneInstant } = yield* slicesUntil(
-      queue,
-      Math.min(queue.now + s(1), limits.maxTime),
-      limits,
-      dispatch,
-      guard.isSliceOver,
+    const next = Math.max(queue.now + s(1), queue.size > 0 ? queue.peekTime() : 0);
+    total = sumOf(
+      total,
+      yield* slicesUntil(queue, Math.min(next, limits.maxTime), limits, dispatch, guard.isSliceOver),
     );
-    total = {
-      events: total.events + events,
-      reached,
-      mostAtOneInstant: Math.max(total.mostAtOneInstant, mostAtOneInstant),
-    };
   }
-  // Checks take the time at which the queue was closed for the end of the run.
-  if (total.reached > end) queue.isClosed = true;
   return total;
 }
 

@@ -148,7 +148,12 @@ export function validateRepro(value: unknown, where: string): Repro {
 }
 
 /** The result of comparing a replay with its repro. `passes now` shows no fix: another release or other code can change the timing. */
-export type ReplayOutcome = 'identical' | 'same verdict, different trace' | 'passes now' | 'another failure';
+export type ReplayOutcome =
+  | 'identical'
+  | 'same verdict, different trace'
+  | 'passes now'
+  | 'undecided now'
+  | 'another failure';
 
 /** The result of `replay`. */
 export interface Replay {
@@ -181,11 +186,13 @@ export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOption
   return { outcome: replayOutcome(result, repro), result };
 }
 
+const CHANGED_OUTCOMES = { held: 'passes now', undecided: 'undecided now', violated: 'another failure' } as const;
+
 /** Compares the result of a replay with its repro. */
 export function replayOutcome(result: RunResult, repro: Repro): ReplayOutcome {
   if (hasSameVerdict(result, repro))
     return result.digest === repro.digest ? 'identical' : 'same verdict, different trace';
-  return result.status === 'held' ? 'passes now' : 'another failure';
+  return CHANGED_OUTCOMES[result.status];
 }
 
 /** The violated checks of a replay, compared with those of its repro. */

@@ -7,7 +7,7 @@ import { exceptionFor } from '../base/diagnostics/exceptions.ts';
 import { ConfigError } from '../base/errors.ts';
 import { guarded } from '../base/guarded.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
-import type { Warning } from '../base/warning.ts';
+import type { Warning } from '../base/diagnostics/warning.ts';
 import type { Check, RunView } from '../check/core/check.ts';
 import { titleAndId } from '../check/core/built-in-ids.ts';
 import { defaultChecksIn } from '../check/core/default-checks.ts';
@@ -17,7 +17,7 @@ import type { World } from '../world/world.ts';
 import type { RequestTotals } from './history-readers.ts';
 import { decideLateRecovery, lastingOutage, type RecoveredRun } from './late-recovery.ts';
 import type { ChangedRun } from './rerun.ts';
-import { hasDefaultRecovery, USES_DEFAULT_CHECKS, type Scenario } from './scenario.ts';
+import { hasDefaultRecovery, type Scenario } from './scenario.ts';
 
 /** The minimum period over which goodput is measured after the faults. */
 const SHORTEST_AFTERMATH: Micros = s(1);
@@ -64,7 +64,8 @@ export class RequiredRecovery {
     const { recovery } = scenario;
     if (recovery === false || healed === undefined || healed === 0) return;
     // The progress check of programs takes its place, because it allows for TCP's backoff and supervisors' delays.
-    if (USES_DEFAULT_CHECKS in scenario && defaultChecksIn(world).some((one) => !one.keepsRecoveryCheck)) return;
+    const hasProgressCheck = defaultChecksIn(world).some((one) => !one.keepsRecoveryCheck);
+    if (hasProgressCheck && checks.length === 0 && hasDefaultRecovery(scenario)) return;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
     if (missing > 0)
       this.unjudged = `the run would have to last ${durationText(Math.ceil(missing / 1_000) * 1_000)} longer`;

@@ -89,7 +89,9 @@ export function rerunOf(finished: Finished, { director, ...given }: RunOptions, 
   };
 }
 
-function changedScenario(original: Scenario, { until, withLoad, checks, review, prepare }: RunChanges): Scenario {
+function changedScenario(original: Scenario, changes: RunChanges): Scenario {
+  const { until, withLoad, checks, params, review, prepare } = changes;
+  if (params !== undefined) return { ...withFixedDuration(original), expect: holds };
   let scenario: Scenario = {
     ...original,
     // Checks can read the metrics that an audit records.
@@ -111,6 +113,15 @@ function changedScenario(original: Scenario, { until, withLoad, checks, review, 
     world.guards.asyncObserver = {};
     prepare?.(world);
   });
+}
+
+/** A run with other parameters has all audits, and reports the gaps that it would otherwise leave to a longer run. */
+function withFixedDuration(scenario: Scenario): Scenario {
+  const steadyState: Scenario['steadyState'] = (built) => {
+    const options = scenario.steadyState?.(built);
+    return options && { ...options, durationParam: undefined };
+  };
+  return { ...scenario, steadyState };
 }
 
 function changedOptions(finished: Finished, given: RunOptions, changes: RunChanges): RunOptions {

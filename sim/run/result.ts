@@ -1,5 +1,5 @@
 /** The result of a run, as plain, versioned data. It is the only input of every report and of replay. */
-import type { Warning, WarningReview } from '../base/warning.ts';
+import type { Warning, WarningReview } from '../base/diagnostics/warning.ts';
 import type { LedgerRow, Staleness } from './audit.ts';
 import type { SessionSummary } from './session-summary.ts';
 import type { Micros } from '../base/time.ts';
@@ -57,6 +57,8 @@ export interface FaultOutcome {
    * The number of deliveries, timers, reads and lifecycle events that the fault changed. 0 means that it had no effect.
    */
   readonly effects: number;
+  /** Set if the scenario accepts that the fault has no effect. */
+  readonly mayMiss?: true;
   /** Set by the command line if the leading violation is the same in a run without the faults that have this mark. */
   readonly unneeded?: true;
   /** The nodes on which the fault discarded writes that a program had not synced. Absent if there are none. */
@@ -94,6 +96,8 @@ export interface RunResult extends Lesson {
   readonly experimented?: ExperimentReport;
   /** @internal The sequences that the load has found, if the run only explored. */
   readonly explored?: readonly ExploredSequence[];
+  /** Set if the seed has varied the timing of programs, as on a busy machine. */
+  readonly hasVariedTiming?: true;
   /** Present if network latencies were fixed at their means. */
   readonly noise?: 'nominal';
   /** The limits on client operations, if any. */
@@ -210,12 +214,12 @@ export interface RunResult extends Lesson {
   readonly staleness?: readonly Staleness[];
   /** All warnings of the run, after `--strict` and the accepted ones. The command line adds it. */
   readonly review?: WarningReview;
-  /** Caveats about the verdicts, such as unhandled failures and checks that could not be evaluated. Each has a stable `code`. */
+  /** The advice, and the violations and gaps that the project accepts. Each has a stable `code`. */
   readonly diagnostics: readonly Warning[];
-  /** The mistakes in the code of actors. Absent if there are none. */
+  /** Advice about the code of actors, and its accepted mistakes and gaps. Absent if there are none. */
   readonly actorWarnings?: readonly ActorWarning[];
   /** @internal The values that the digest has read from the final state. Only a test of determinism asks for them. */
   readonly finalFields?: readonly StateField[];
-  /** The problems that sessions have found and that do not fail the run, one per kind and route. */
+  /** The problems of routes that orrery.known.yaml accepts, one per kind and route. */
   readonly routeWarnings?: readonly RouteWarning[];
 }

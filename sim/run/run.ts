@@ -6,6 +6,7 @@
  * that decide a verdict.
  */
 import { checkOptions } from '../base/options.ts';
+import { MistakeError } from '../world/guards/mistakes.ts';
 import { lacksCallSite } from './aborted-run.ts';
 import { runExperiment } from './experiment-run.ts';
 import { withHangsLocated } from './hangs/known-hangs.ts';
@@ -16,8 +17,9 @@ import { resolveSteps } from './resolve-steps.ts';
 import type { RunResult } from './result.ts';
 import { RUN_OPTIONS, type RunOptions } from './run-options.ts';
 import type { Scenario } from './scenario.ts';
+import { watches } from './shared-memory-watches.ts';
 import { simulate, type Plan, type Simulation } from './simulate.ts';
-import { tracing, withSources } from './warnings.ts';
+import { withWorld } from './with-world.ts';
 
 type Simulate = (plan: Plan) => Simulation;
 
@@ -36,6 +38,12 @@ const changed = (plan: Plan, options: Partial<RunOptions>, scenario = plan.scena
   options: { ...plan.options, ...options },
 });
 
+const lacksLine = (error: unknown): boolean =>
+  error instanceof MistakeError ? error.mayHaveLine : lacksCallSite(error);
+
+/** Returns a scenario whose runs take a stack trace of each wait. */
+const tracing = (scenario: Scenario): Scenario => withWorld(scenario, ({ guards }) => (guards.traces = Infinity));
+
 const REPEATS: readonly Repeat[] = [
   {
     reason: 'A long run has dropped its history, and a check has needed it after all.',
@@ -53,6 +61,13 @@ const REPEATS: readonly Repeat[] = [
     },
   },
   {
+    reason: 'The result has assumed that the pending operations end, and one has not when the run continued.',
+    apply(plan, once) {
+      const first = once(plan);
+      return first.hasHang ? once({ ...first.plan, hasHang: true }) : first;
+    },
+  },
+  {
     reason: 'State that outlives a run of async nodes shows only in the next run.',
     apply(plan, once) {
       const first = once(plan);
@@ -65,23 +80,27 @@ const REPEATS: readonly Repeat[] = [
     },
   },
   {
-    reason: 'A warning needs the source line of a mistake that happened only once.',
+    reason: 'Memory that nodes share, or that survives a crash, shows only in a run in which each boot has its own.',
     isForCaller: true,
     apply(plan, once) {
       const first = once(plan);
-      const traced = (scenario: Scenario): RunResult => resultOf(once(changed(plan, { record: false }, scenario)));
-      return { ...first, result: withSources(resultOf(first), plan.scenario, traced) };
+      if (first.result?.status !== 'violated' && plan.options.director === undefined)
+        watches.get(plan.scenario.duration)?.(first.world, (probed) => {
+          first.world.restartTimeout?.();
+          return once(changed(first.plan, { record: false, reruns: false }, probed)).result;
+        });
+      return first;
     },
   },
   {
-    reason: 'An error needs the line of a call that nothing has awaited.',
+    reason: 'An error needs the line of a mistake, or of a call that nothing has awaited.',
     isForCaller: true,
     apply(plan, once) {
       try {
         return once(plan);
       } catch (error) {
         // This throws the same failure with that line. A director serves only one run.
-        if (lacksCallSite(error) && plan.options.director === undefined)
+        if (lacksLine(error) && plan.options.director === undefined)
           once({ ...plan, scenario: tracing(plan.scenario) });
         throw error;
       }
@@ -94,7 +113,7 @@ const REPEATS: readonly Repeat[] = [
   },
 ];
 
-/** The first two repeats supply what a simulation without a result has lacked. */
+/** The first three repeats supply what a simulation without a result has lacked. */
 const resultOf = ({ result }: Simulation): RunResult => result as RunResult;
 
 function withRepeats(repeats: readonly Repeat[]): Simulate {

@@ -5,7 +5,7 @@ import { ConfigError } from '../base/errors.ts';
 import { rejectUnknownFields } from '../base/known-fields.ts';
 import { oneOf } from '../base/one-of.ts';
 import { parseDuration, s, type Duration, type Micros } from '../base/time.ts';
-import type { Warning } from '../base/warning.ts';
+import type { Warning } from '../base/diagnostics/warning.ts';
 import type { Check } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { Fault } from '../faults/core/fault.ts';
@@ -15,6 +15,7 @@ import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { SteadyStateOptions } from '../check/steady-state/options.ts';
 import type { Audit } from './audit.ts';
+import { withGuardedFunctions } from './guarded-functions.ts';
 import { checkParamSpecs, type ParamSpecs, type ParamsOf } from './params.ts';
 import type { ChangedRun } from './rerun.ts';
 import { CALLBACK_KINDS, type CallbackKind } from '../world/guards/dropped-callbacks.ts';
@@ -153,7 +154,7 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    */
   readonly intended?: Readonly<Record<string, string>>;
   /**
-   * The kinds of callback that may be dropped without making the checks undecided, as the warning `host-async` names them:
+   * The kinds of callback that may be dropped without leaving the run undecided, as the gap `host-async` names them:
    * `['a promise']`. List one only if its code cannot affect a check.
    * @defaultValue None.
    */
@@ -182,9 +183,6 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
       | ((built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }) => NemesisLimits);
   };
 }
-
-/** Marks a scenario that sets neither `checks` nor `recovery`. A field would make its copy an invalid specification. */
-export const USES_DEFAULT_CHECKS = Symbol.for('orrery.usesDefaultChecks');
 
 /** Marks a scenario that does not set `recovery`. */
 const OMITS_RECOVERY = Symbol.for('orrery.omitsRecovery');
@@ -344,7 +342,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     ...intendedKeys(spec.intended ?? {}, `${where}: intended`),
     ...harmless.map((kind) => `host-async ${kind}`),
   ];
-  return {
+  return withGuardedFunctions({
     name,
     question,
     ...labelsFrom(spec, where),
@@ -352,7 +350,6 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     seed: spec.seed ?? name,
     recovery: spec.recovery === false ? false : parseDuration(spec.recovery ?? DEFAULT_RECOVERY, `${where}: recovery`),
     ...(hasDefaultRecovery(spec) && { [OMITS_RECOVERY]: true }),
-    ...((spec.checks ?? spec.recovery) === undefined && { [USES_DEFAULT_CHECKS]: true }),
     limits: spec.limits ?? {},
     ...(spec.needs === undefined ? {} : { needs: checkNeeds(spec.needs, `${where}: needs`) }),
     duration: (params) =>
@@ -372,5 +369,5 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     expect: (params) =>
       expectationFrom(typeof expect === 'function' ? expect(params as ParamsOf<D>) : expect, `${where}: expect`),
     nemesis: nemesisFrom(typed, where),
-  };
+  });
 }

@@ -40,6 +40,7 @@ import { conclude, statusOf, type Finished } from './conclude.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { baselineRun, reviewed, rerunOf, type ChangedRun, type Run } from './rerun.ts';
 import type { RunOptions } from './run-options.ts';
+import { confirmResult } from './continuation.ts';
 import { play } from './play.ts';
 
 export interface Plan {
@@ -47,15 +48,18 @@ export interface Plan {
   readonly options: RunOptions;
   /** The times of the faults that wait for a step. */
   readonly resolved?: Resolved;
+  /** Set if operations that are pending at the end are known to hang, so that a longer run must describe them. */
+  readonly hasHang?: true;
 }
 
 export interface Simulation {
   readonly plan: Plan;
   readonly world: World;
-  /** Absent if the history was missed, or if the faults are only `stated`. */
+  /** Absent if the history was missed, if the faults are only `stated`, or if the run `hasHang`. */
   readonly result?: RunResult;
   /** The faults, if some of them wait for a step and the plan has not resolved them. No event has been handled then. */
   readonly stated?: FaultSchedule;
+  readonly hasHang?: true;
   /** Set by a run with async nodes that may be repeated to find lasting state. */
   readonly log?: ActionLog | undefined;
 }
@@ -76,7 +80,9 @@ export function simulate(plan: Plan, run: Run): Simulation {
   try {
     const simulation = watchGenerators(directed?.draws, () => buildAndPlay(plan, world, setup));
     simulation.log?.end(world);
-    return simulation;
+    if (!world.mayContinue) return simulation;
+    const guard = hangGuardOf(world, { scenario, seed, params, limits });
+    return confirmResult(world, limits, guard) ? simulation : { plan, world, hasHang: true };
   } catch (error) {
     if (world.history.isMissed) return { plan, world };
     throw world.mask?.(error) ?? error;
@@ -96,6 +102,10 @@ interface Setup {
   readonly run: Run;
 }
 
+/** An observer would see the events after the end. */
+const mayContinue = ({ hasHang, options }: Plan, { steps, guards }: World): boolean =>
+  !hasHang && options.reruns !== false && steps === undefined && guards.asyncObserver === undefined;
+
 function buildAndPlay(plan: Plan, world: World, setup: Setup): Simulation {
   const { scenario, options, resolved: known } = plan;
   const { params, end, duration, limits, trace, directed, run } = setup;
@@ -105,6 +115,8 @@ function buildAndPlay(plan: Plan, world: World, setup: Setup): Simulation {
   const ownFaults = (): readonly Fault[] => guarded('faults', () => scenario.faults(context));
   const planned = known?.faults ?? schedule(options.faults ?? ownFaults());
   if (known === undefined && planned.some(isStatedByStep)) return { plan, world, stated: planned };
+  const isInspected = trace !== undefined || options.director !== undefined;
+  world.mayContinue = !isInspected && mayContinue(plan, world) && planned.every(({ at }) => at < end);
   // A director serves only one run.
   const log = directed === undefined ? beginActionLog(scenario, world, planned.length > 0) : undefined;
   const origin = originOf(planned, options, ownFaults);
@@ -118,17 +130,20 @@ function buildAndPlay(plan: Plan, world: World, setup: Setup): Simulation {
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const steady = guarded('steadyState', () => scenario.steadyState?.(context));
   varyTiming(world, options, declared);
-  const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, steadyStateRules(steady));
+  const isAsStated =
+    !world.isScreening && world.skippedReruns === undefined && (planned.length === 0 || origin.hasOwnFaults());
+  const rules = steadyStateRules(steady, isAsStated ? world.exceptions : undefined);
+  const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, rules);
   const audits = guarded('audits', () =>
     (scenario.audits?.(context) ?? [])
       .filter((audit) => !world.isScreening || runsInSearch(audit))
       .map((audit) => audit.begin(board.view)),
   );
   const readers = new HistoryReaders(world, board.view);
-  const isInspected = trace !== undefined || options.director !== undefined;
   if (options.history === 'auto' && !isInspected && checks.every(({ needsHistory }) => needsHistory === false))
     world.history.allowDropping();
   if (redraw !== undefined) world.at(redraw.at, { fire: () => world.redraw(redraw.salt) });
+  world.finalChecks = board;
   const { engine, thrown } = play(world, injector, {
     end,
     limits,
@@ -140,6 +155,8 @@ function buildAndPlay(plan: Plan, world: World, setup: Setup): Simulation {
   const played = { params, planned, injector, healed, recovery, readers, ...origin, engine, order, trace };
   const ended = { ...played, audits, declared, checks, board, known, run };
   if (thrown === undefined) return { plan, world, log, result: evaluate(scenario, world, options, ended) };
+  // A mistake can be the cause of the exception.
+  world.guards.rejectMistakes();
   if (!world.isScreening)
     keepAborted(thrown, scenario, world, (own) => evaluateAborted(scenario, world, options, ended, own));
   throw thrown;
@@ -199,7 +216,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     ...recovery.diagnostics(verdicts, { ...evidence, readers, rerun }),
   ];
   const concluded = { ...ended, faults, notApplicable, verdicts, diagnostics };
-  const result = conclude(scenario, world, options, concluded, rerunForAudits(world, options, rerun));
+  const result = conclude(scenario, world, options, concluded, rerunForAudits(world, options, ended, rerun));
   const warned = withActorWarnings(result, world);
   return world.mask?.(warned) ?? warned;
 }
@@ -230,7 +247,10 @@ function evaluateAborted(scenario: Scenario, world: World, options: RunOptions, 
   return conclude(scenario, world, options, { ...ended, ...aborted }, () => []);
 }
 
+/** A gap that generated faults have opened must not leave a search undecided. */
 const rerunForAudits =
-  ({ skippedReruns }: World, { reruns }: RunOptions, rerun: ChangedRun): Rerun =>
-  (params) =>
-    skippedReruns !== undefined || reruns === false ? [] : (rerun({ params })?.verdicts ?? []);
+  ({ skippedReruns }: World, { reruns }: RunOptions, { planned, hasOwnFaults }: Ended, rerun: ChangedRun): Rerun =>
+  (params) => {
+    const isAllowed = skippedReruns === undefined && reruns !== false && (planned.length === 0 || hasOwnFaults());
+    return isAllowed ? (rerun({ params })?.verdicts ?? []) : [];
+  };

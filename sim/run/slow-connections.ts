@@ -3,8 +3,8 @@
  * to notice a dead connection, and the scenario has set no deadline, so the run is repeated for longer, without further load.
  */
 import { instantText, s, type Micros } from '../base/time.ts';
-import { undecided } from '../base/undecided.ts';
-import { warning, type Warning } from '../base/warning.ts';
+import { undecided } from '../base/diagnostics/undecided.ts';
+import { warning, type Warning } from '../base/diagnostics/warning.ts';
 import type { Check, RunView } from '../check/core/check.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';

@@ -23,6 +23,7 @@ import { withIdleWorld } from './world-of.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import { EXPERIMENTS } from '../world/experiment.ts';
 import { EXPLORES } from '../world/request-sequence.ts';
+import { type Node } from '../world/node.ts';
 
 /** A scenario's topology, limits and profiles for generating random faults. */
 export interface NemesisOf {
@@ -60,37 +61,42 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
   return withIdleWorld(scenario.seed, (world) => nemesisIn(world, scenario, params));
 }
 
+function targetOf(
+  { id, role, zone, region, actor, component, throttles }: Node,
+  world: World,
+): NemesisTopology['nodes'][number] {
+  const { versions, process, faultPoints } = actor.spec;
+  const group = (actor.spec as { readonly [REPLICA_GROUP]?: string })[REPLICA_GROUP];
+  const service = replicatedOf({ actor });
+  return {
+    id,
+    role,
+    zone,
+    region,
+    ...(component && { component: component.name }),
+    ...(component?.hostedBy !== undefined && { isHosted: true as const }),
+    ...(versions === undefined ? {} : { versions }),
+    ...(process && { hasProcess: true as const }),
+    ...(!process && world.topology.hasStreams && { hasStreams: true as const }),
+    ...(process?.resetConnections && { hasSockets: true as const }),
+    ...(SESSION_SUMMARY in actor.spec && { hasSessions: true as const }),
+    ...(EXPERIMENTS in actor.spec && { experiments: true as const }),
+    ...(EXPLORES in actor.spec && { explores: true as const }),
+    ...(group === undefined ? {} : { group }),
+    ...(service && { members: service.members, takeoverTime: service.takeoverTime }),
+    ...(service && !service.failOver && { elects: true as const }),
+    ...(faultPoints && { faultPoints }),
+    ...(throttles && { throttles }),
+    ...(asyncTraitsOf({ actor })?.storageErrors === false && { hasNoDiskErrors: true as const }),
+  };
+}
+
 function nemesisIn(world: World, scenario: Scenario, params: Readonly<Record<string, unknown>>): NemesisOf {
   const end = guarded('duration', () => scenario.duration(params));
   const built = guarded('build', () => scenario.build({ world, params, duration: end }));
   const fastFailover = scenario.fastFailover?.(params);
   const topology: NemesisTopology = {
-    nodes: world.nodes.map(({ id, role, zone, region, actor, component, throttles }) => {
-      const { versions, process, faultPoints } = actor.spec;
-      const group = (actor.spec as { readonly [REPLICA_GROUP]?: string })[REPLICA_GROUP];
-      const service = replicatedOf({ actor });
-      return {
-        id,
-        role,
-        zone,
-        region,
-        ...(component && { component: component.name }),
-        ...(component?.hostedBy !== undefined && { isHosted: true as const }),
-        ...(versions === undefined ? {} : { versions }),
-        ...(process && { hasProcess: true as const }),
-        ...(!process && world.topology.hasStreams && { hasStreams: true as const }),
-        ...(process?.resetConnections && { hasSockets: true as const }),
-        ...(SESSION_SUMMARY in actor.spec && { hasSessions: true as const }),
-        ...(EXPERIMENTS in actor.spec && { experiments: true as const }),
-        ...(EXPLORES in actor.spec && { explores: true as const }),
-        ...(group === undefined ? {} : { group }),
-        ...(service && { members: service.members, takeoverTime: service.takeoverTime }),
-        ...(service && !service.failOver && { elects: true as const }),
-        ...(faultPoints && { faultPoints }),
-        ...(throttles && { throttles }),
-        ...(asyncTraitsOf({ actor })?.storageErrors === false && { hasNoDiskErrors: true as const }),
-      };
-    }),
+    nodes: world.nodes.map((node) => targetOf(node, world)),
     end,
     ...(fastFailover && { fastFailover }),
   };

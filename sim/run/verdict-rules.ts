@@ -12,7 +12,7 @@ import {
 import type { CheckRunner } from '../check/core/check-runner.ts';
 import type { Check, FaultlessRun } from '../check/core/check.ts';
 import { defaultVerdicts, type Extend } from '../check/core/default-checks.ts';
-import { undecidedAfterGaps, undecidedIfCallbackDropped } from '../check/core/gaps.ts';
+import { undecidedAfterGaps } from '../check/core/gaps.ts';
 import { undecidedIfFaultsMissed, withDefaultFields } from '../check/core/not-evaluated.ts';
 import { setUpVerdicts, undecidedIfUnreachable } from '../check/core/set-up-problems.ts';
 import { startUpVerdicts } from '../check/core/start-up.ts';
@@ -167,14 +167,6 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
       const rerun = run.allowsReruns ? longerRuns(run) : NO_RERUN;
       return afterSlowConnections(verdicts, { world, view: board.view, checks, rerun, warnings: recovery.warnings });
     },
-  },
-  {
-    name: 'dropped callbacks',
-    reason: 'A check has not tested the code that did not run.',
-    place:
-      'Before "late faults" and "no progress": a pass keeps its first reason, and missing code can explain theirs.',
-    may: { withhold: ['held'] },
-    apply: (verdicts, { world }) => undecidedIfCallbackDropped(verdicts, world),
   },
   {
     name: 'late faults',

@@ -173,7 +173,7 @@ export class SpanTracer extends Tracer {
   private invoked(node: Node): void {
     const { id, f, key, input } = this.world.history.operations.at(-1) as Operation;
     const isJob = f === 'process' && typeof input === 'string';
-    const producer = isJob ? (this.producers.get(`${key}\n${input}`) ?? this.producers.get(input)) : undefined;
+    const producer = isJob ? this.producerOf(input, key) : undefined;
     const span = this.spans.begin('operation', undefined, node.id, f, this.now);
     span.operation = id;
     if (producer !== undefined) {
@@ -182,6 +182,12 @@ export class SpanTracer extends Tracer {
     }
     if (node.nameOfFile === undefined) this.scope.invoked = span;
     else this.programs.started(span);
+  }
+
+  /** A queue without deduplication adds a suffix to the id that the producer has sent. */
+  private producerOf(id: string, queue: string | undefined): RunSpan | undefined {
+    const keys = [id, id.replace(/\/\d+$/, '')].flatMap((one) => [`${queue}\n${one}`, one]);
+    return keys.map((key) => this.producers.get(key)).find((span) => span !== undefined);
   }
 
   private published(span: RunSpan, id: string): void {

@@ -1,8 +1,12 @@
 /** The event classes of a browser, its handler properties, and its reports of uncaught errors. */
 import { unhandled } from '../async/errors.ts';
 import type { NodeLoop } from '../async/node-loop.ts';
+import { diagnostic } from '../base/diagnostics/diagnostic.ts';
 import { ConfigError } from '../base/errors.ts';
-import { isProgrammingError } from '../base/programming-error.ts';
+import { programmingErrorIn } from '../base/programming-error.ts';
+import { sourceLines } from '../base/source-line.ts';
+import { oneLine, truncate } from '../base/text.ts';
+import { warningKey } from '../base/diagnostics/warning.ts';
 
 type EventClass = new (type: string, init?: Readonly<Record<string, unknown>>) => Event;
 type EventClasses = Readonly<Record<'CloseEvent' | 'ErrorEvent' | 'PromiseRejectionEvent', EventClass>>;
@@ -55,12 +59,27 @@ export async function runPage(loop: NodeLoop, start: () => unknown): Promise<voi
   }
 }
 
-/** A tab survives any other uncaught error, so only a programming error fails the run. A listener of the window can cancel the report. */
+/** It bounds the diagnostics of a page whose errors have varying messages. */
+const MAX_ERRORS = 20;
+const MAX_TEXT = 160;
+
+/** Records a violation. The page continues, as in a browser. */
+function recordError({ node: { id, role, world }, host }: NodeLoop, error: unknown): void {
+  const { pageErrors, now } = world;
+  const text = truncate(oneLine(String(error)), MAX_TEXT, MAX_TEXT);
+  const line = error instanceof Error ? sourceLines(error, host.site())[0] : undefined;
+  const message = `the page on ${id} does not catch ${text}${line ? ` (${line})` : ''}. Catch it, or cancel its event with preventDefault()`;
+  const cause = text.replaceAll(/\S*\d\S*/g, '#');
+  const found = diagnostic('page-error', role, message, { cause, evidence: { at: now, nodes: [id] } });
+  const key = warningKey(found);
+  if (!pageErrors.has(key) && pageErrors.size < MAX_ERRORS) pageErrors.set(key, found);
+}
+
+/** An uncaught error or rejection fails the run, unless a listener of the window cancels it. A programming error also ends it. */
 export function reportErrors(loop: NodeLoop, window: object, events: EventTarget, classes: EventClasses): void {
   const report = (error: unknown, failure: unknown): void => {
-    if (isProgrammingError(error) || error instanceof ConfigError) return loop.fail(failure);
-    const site = error instanceof Error ? error : undefined;
-    loop.warn('an uncaught error', `the page does not catch ${String(error)}. It continues, as in a browser`, site);
+    if (programmingErrorIn(error) !== undefined || error instanceof ConfigError) loop.fail(failure);
+    else recordError(loop, error);
   };
   loop.process.listeners.on('uncaughtException', (error: unknown) => {
     const message = `Uncaught ${String(error)}`;

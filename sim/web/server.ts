@@ -6,7 +6,7 @@ import type { WebServer } from '../async/node-api.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
-import { isProgrammingError } from '../base/programming-error.ts';
+import { programmingErrorIn } from '../base/programming-error.ts';
 import { IncomingBody, sendBody } from './bodies.ts';
 import { hasBody } from './exchange.ts';
 import { requestName, type BodyPart, type Frame, type FrameOf, type RequestHead, type ResponseHead } from './frames.ts';
@@ -98,7 +98,8 @@ export class Server {
   }
 
   private report(error: unknown): void {
-    if (isProgrammingError(error)) this.loop.fail(error);
+    const bug = programmingErrorIn(error);
+    if (bug !== undefined) this.loop.fail(bug);
     // oxlint-disable-next-line no-console -- It is the node's own output, as on a real server.
     else console.error(String(error));
   }

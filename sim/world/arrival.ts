@@ -237,7 +237,7 @@ function callStep(
   if (call === undefined || guard === undefined) return step(state, body, ctx);
   try {
     const reply = step(state, body, ctx);
-    return reply instanceof Op ? reply : guard.reply(call.to, call.message, reply, step);
+    return reply instanceof Op ? reply : guard.result(call.to, call.message, reply, step);
   } catch (failure) {
     throw failure instanceof CallError ? guard.reply(call.to, call.message, failure, step) : failure;
   }

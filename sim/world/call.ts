@@ -123,7 +123,10 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   /** Called at the callee when the handler has finished. */
   flowEnded(succeeded: boolean, value: unknown): void {
     const { to } = this;
-    to.world.respond(this, succeeded, to.guard === undefined ? value : to.guard.reply(to, this.message, value));
+    const { guard, world } = to;
+    if (guard === undefined) world.respond(this, succeeded, value);
+    else if (succeeded) world.respond(this, true, guard.result(to, this.message, value));
+    else world.respond(this, false, guard.reply(to, this.message, value));
   }
 }
 

@@ -1,5 +1,6 @@
 /** Records the operations of clients in the history, the digest and the trace. */
 import { canonicalJson } from '../base/json.ts';
+import type { OptionFields } from '../base/options.ts';
 import type { Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Node } from './node.ts';
@@ -7,12 +8,38 @@ import { SKIPPED } from './operation-limits.ts';
 import { foldCompletion } from './output-digest.ts';
 import type { World } from './world.ts';
 
+const FIELDS: OptionFields<Invocation> = {
+  f: 'the name of the operation',
+  key: true,
+  input: true,
+  endpoint: true,
+  shards: true,
+  intended: true,
+  background: true,
+  essential: true,
+  afterLoad: true,
+  longPoll: true,
+};
+
+/** A check would see an operation without its argument, and report a violation or miss one. */
+function checkFields(node: Node, invocation: Invocation): void {
+  const { guards } = node.world;
+  for (const field in invocation) {
+    if (Object.hasOwn(FIELDS, field)) continue;
+    const text = `the operation ${invocation.f} has the unknown field ${field}: pass the arguments as key and input`;
+    guards.noteMisuse(node, `operation ${field}`, text, guards.host?.site());
+  }
+}
+
 export function recordInvocation(
   world: World,
   node: Node,
   invocation: Invocation,
   session: string | undefined,
 ): number {
+  if (node.guard?.extendsModel === false) checkFields(node, invocation);
+  if (node.guard !== undefined)
+    world.guards.probe?.acted(node, 'invokes an operation', [invocation.f, invocation.key, invocation.input]);
   const client = session === undefined ? node.id : node.clientName(session);
   const { intended } = invocation;
   const late = intended === undefined ? 0 : Math.round(node.clock.monotonic - intended);
@@ -37,6 +64,7 @@ export function recordCompletion(
   output: unknown,
   answeredBy: string | undefined,
 ): Operation {
+  if (node.guard !== undefined) world.guards.probe?.acted(node, 'completes an operation', [outcome, output]);
   node.openOperations.delete(id);
   const operation = world.history.complete(id, world.now, outcome, output, answeredBy);
   if (!world.isScreening) foldCompletion(world.digest, id, outcome, output);

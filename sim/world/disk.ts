@@ -144,7 +144,7 @@ export class Disk implements DiskView {
 
   /** Returns a value as the disk would store it. */
   copy<T>(value: T): T {
-    return this.node.guard === undefined ? copyOf(value) : this.node.guard.stored(value);
+    return this.node.guard === undefined ? copyOf(value) : this.node.guard.stored(this.node, value);
   }
 
   read<T>(file: string): T | undefined {

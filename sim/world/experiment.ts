@@ -54,12 +54,18 @@ export interface Suspect {
   readonly message: string;
   /** Set if the difference is probably harmless. It is a warning and needs no proof. */
   readonly isHarmless?: true;
+  /** Set if orrery.known.yaml accepts the differences of its route. */
+  readonly isAccepted?: true;
   /** The first rule by which it is probably harmless, such as `log-table`. */
   readonly code?: string;
   /** The values for the setting `ignore` that hide a harmless difference in bookkeeping, such as `audit`. */
   readonly ignore: readonly string[];
   readonly proof: ExperimentTask;
 }
+
+/** The data of a harmless difference is the subject of its warning, so that one entry accepts it in all routes. */
+export const harmlessSubject = ({ ignore, data, route }: Pick<Suspect, 'ignore' | 'data' | 'route'>): string =>
+  ignore.join(', ') || data?.join(', ') || route;
 
 /** A route, a service or a table that got no verdict. */
 export interface UntestedSubject {
@@ -75,8 +81,6 @@ export interface UntestedSubject {
 export interface ExperimentReport {
   /** From a survey, in the order of their expected yield. */
   readonly batches: readonly ExperimentBatch[];
-  /** The oracles whose findings are only warnings, because the scenario lists its own checks. */
-  readonly warningsOnly: readonly Oracle[];
   /** The number of executions from a saved state. */
   readonly executions: number;
   /** The executions that interleaved two requests, and were compared with the serial orders. */

@@ -7,6 +7,7 @@
 import { SimulationError } from '../base/errors.ts';
 import type { Flow } from './actor.ts';
 import { CallError } from './call-error.ts';
+import { noteFailure } from './dead-flows.ts';
 import type { Node } from './node.ts';
 import { Op, type Waiter } from './op.ts';
 import { OperationWithheld } from './operation-limits.ts';
@@ -39,6 +40,8 @@ export class FlowRun implements Waiter {
   waits = 0;
   lastFailed = 0;
   hasReturned = false;
+  /** Whether it has started while its node was booting. */
+  readonly isOfBoot: boolean;
   previous: FlowRun | undefined = undefined;
   next: FlowRun | undefined = undefined;
 
@@ -47,6 +50,7 @@ export class FlowRun implements Waiter {
     this.node = node;
     this.generator = generator;
     this.end = end;
+    this.isOfBoot = node.world.booting === node;
     node.flows.add(this);
   }
 
@@ -122,7 +126,7 @@ export class FlowRun implements Waiter {
       throw value;
     }
     if (this.end !== undefined) this.end.flowEnded(succeeded, value);
-    else if (!succeeded) this.node.world.abandoned(this.node, value as CallError);
+    else if (!succeeded) noteFailure(this, value as CallError);
   }
 }
 

@@ -16,6 +16,7 @@ import type { World } from './world.ts';
 
 /** Creates the state and runs `start`. `fresh` is true on first boot. Otherwise the state is recovered from disk. */
 export function boot(world: World, node: Node, fresh: boolean): void {
+  world.guards.probe?.enter(node);
   world.booting = node;
   guarded(
     () => `${node.id} (${node.actor.spec.role}), booting at ${instantText(world.now)},`,

@@ -4,6 +4,8 @@ import type { Node } from './node.ts';
 
 /** Observes a running world, for checks and coverage. */
 export interface Observer {
+  /** @internal Set if the simulation itself depends on it, so that it stays when a run continues without its checks. */
+  readonly isPartOfSystem?: true;
   /** Called after a watched node has handled an event. */
   handled(node: Node): void;
   /** Called when any node has lost its memory, and possibly data on disk. */

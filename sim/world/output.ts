@@ -34,7 +34,7 @@ export class Output {
   /** Returns the output, or undefined if there is none. */
   toJSON(): PrintedLines | undefined {
     this.forget();
-    return this.lines.length === 0 ? undefined : { lines: this.lines, omitted: this.omitted };
+    return this.lines.length === 0 ? undefined : { lines: [...this.lines], omitted: this.omitted };
   }
 
   private forget(): void {

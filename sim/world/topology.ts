@@ -5,15 +5,18 @@
  * those for the specific pair. The default latencies are typical of current data centres: a median of 250 µs within a
  * zone, 800 µs between zones and 40 ms between regions, each log-normal with a light tail.
  */
+import { valueAt } from '../base/collections.ts';
 import { ConfigError } from '../base/errors.ts';
 import { numberWithin } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { ms, us, type Micros } from '../base/time.ts';
+import { sourceLine } from '../base/source-line.ts';
+import { ms, parseDuration, us, type Duration } from '../base/time.ts';
 import { logNormal } from '../random/distribution.ts';
 import type { Distribution } from '../random/distribution-spec.ts';
 import { compile } from '../random/sampler.ts';
 import type { NodeRef } from './actor.ts';
+import { actorWarning, type ActorWarning } from './guards/actor-warning.ts';
 import { isPlain, type LinkSettings } from './link.ts';
 import type { Node } from './node.ts';
 
@@ -43,17 +46,17 @@ export interface LinkOptions {
    * The maximum extra delay of a reordered datagram.
    * @defaultValue 10 ms.
    */
-  readonly reorderWindow?: Micros;
+  readonly reorderWindow?: Duration;
   /**
    * The bandwidth of each link.
    * @defaultValue No limit.
    */
   readonly bytesPerSecond?: number;
   /**
-   * The transport: unreliable `datagram` like UDP, or ordered, reliable `stream` like TCP.
+   * The transport: unreliable `datagram` like UDP, or ordered, reliable `stream` like TCP. `udp` and `tcp` mean the same.
    * @defaultValue `'datagram'`
    */
-  readonly transport?: 'datagram' | 'stream';
+  readonly transport?: 'datagram' | 'stream' | 'udp' | 'tcp';
   /**
    * The way in which calls share a stream link. `multiplexed`: all messages use one ordered connection, so a lost
    * packet delays everything behind it. `pooled`: each call has its own connection, and only one-way messages keep
@@ -135,21 +138,29 @@ const DEFAULT_LATENCY = {
 const probability = (value = 0, field: string): number =>
   numberWithin(value, field, { min: 0, max: 1 }, 'a probability');
 
+/** Also accepts the names of the protocols, in any case. */
+function transportOf(given: unknown = 'datagram'): LinkSettings['transport'] | undefined {
+  const name = String(given).toLowerCase();
+  if (name === 'stream' || name === 'tcp') return 'stream';
+  return name === 'datagram' || name === 'udp' ? 'datagram' : undefined;
+}
+
 const lawOf = (options: LinkOptions): LinkSettings => {
   const bytesPerSecond = options.bytesPerSecond ?? Infinity;
   numberWithin(bytesPerSecond, 'links.bytesPerSecond', { above: 0, max: Infinity });
   const connections = oneOf(options.connections ?? 'multiplexed', ['multiplexed', 'pooled'], 'links.connections');
   const { resetOnCrash = false } = options;
   if (typeof resetOnCrash !== 'boolean') throw new ConfigError('links.resetOnCrash', resetOnCrash, 'true or false');
+  const transport = transportOf(options.transport) ?? 'datagram';
   const law = {
     latency: compile(options.latency ?? DEFAULT_LATENCY.zone),
     loss: probability(options.loss, 'links.loss'),
     duplicate: probability(options.duplicate, 'links.duplicate'),
     reorder: probability(options.reorder, 'links.reorder'),
-    reorderWindow: options.reorderWindow ?? ms(10),
+    reorderWindow: parseDuration(options.reorderWindow ?? ms(10), 'links.reorderWindow'),
     bytesPerSecond,
-    transport: options.transport ?? 'datagram',
-    pooled: options.transport === 'stream' && connections === 'pooled',
+    transport,
+    pooled: transport === 'stream' && connections === 'pooled',
     resetOnCrash,
     plain: false,
   };
@@ -164,12 +175,11 @@ export class Topology {
    * The arguments are node indices, or −1 for the engine. Other events happen at their sampled times.
    */
   mayDelay: (from: number, to: number) => boolean = () => true;
-  /** These act as `datagram`. They only get a warning, because earlier releases accepted them. */
-  readonly unknownTransports = new Set<string>();
   /** Whether any link is a stream. */
   hasStreams = false;
-  /** Whether any link has `resetOnCrash`. */
-  hasResets = false;
+  private readonly unknownTransports: ActorWarning[] = [];
+  /** The settings that only streams have, with their first use. */
+  private readonly ofStreams = new Map<string, Error>();
   private options: NetworkOptions = {};
   /** The `regions` of each call of `set`. */
   private readonly regions: NonNullable<NetworkOptions['regions']>[] = [];
@@ -198,11 +208,31 @@ export class Topology {
       ...(options.pairs ?? []),
     ]) {
       if (part === undefined) continue;
-      const { transport, resetOnCrash } = lawOf(part);
-      this.hasResets ||= resetOnCrash;
-      this.hasStreams ||= transport === 'stream';
-      if (transport !== 'datagram' && transport !== 'stream') this.unknownTransports.add(String(transport));
+      this.hasStreams = lawOf(part).transport === 'stream' || this.hasStreams;
+      this.watch(part);
     }
+  }
+
+  private watch({ transport, resetOnCrash, connections }: LinkOptions): void {
+    if (transportOf(transport) === undefined) {
+      const text = `links.transport '${transport}' is unknown: use 'stream' for TCP or 'datagram' for UDP`;
+      this.unknownTransports.push(
+        actorWarning('unknown-transport', String(transport), sourceLine(new Error(text)), text),
+      );
+    }
+    if (this.hasStreams) return;
+    if (resetOnCrash === true) valueAt(this.ofStreams, 'links.resetOnCrash', () => new Error('a setting'));
+    if (connections !== undefined) valueAt(this.ofStreams, 'links.connections', () => new Error('a setting'));
+  }
+
+  /** The connections of async nodes are streams on any link. */
+  mistakes(hasAsyncNodes: boolean): readonly ActorWarning[] {
+    const ignored = [...this.ofStreams].flatMap(([field, site]) => {
+      if (this.hasStreams || (hasAsyncNodes && field === 'links.resetOnCrash')) return [];
+      const text = `${field} has no effect, because datagrams have no connection: set transport to 'stream'`;
+      return actorWarning('ineffective-setting', field, sourceLine(site), text);
+    });
+    return [...this.unknownTransports, ...ignored];
   }
 
   /** True if any link has its own settings. Otherwise they follow from the zones and regions of its ends. */

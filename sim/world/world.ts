@@ -6,9 +6,10 @@
  */
 import { conditionsOf, type RunConditions } from '../base/run-seed.ts';
 import { FirstValues } from '../base/collections.ts';
+import type { Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import type { Exceptions } from '../base/diagnostics/exceptions.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
-import { instantText, NEVER, type Micros } from '../base/time.ts';
+import { NEVER, type Micros } from '../base/time.ts';
 import { History, type Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { EventQueue, NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
@@ -17,7 +18,6 @@ import { RandomStream } from '../random/stream.ts';
 import { Digest } from '../trace/digest.ts';
 import type { Actor, Flow, NodeRef } from './actor.ts';
 import { type CallOp, responseTo } from './call.ts';
-import type { CallError } from './call-error.ts';
 import type { CheckTimers } from './host/check-timers.ts';
 import { CompiledActor, MessageNames, type TimerStep } from './compiled-actor.ts';
 import { countInFlight } from './conservation.ts';
@@ -97,6 +97,8 @@ export class World {
   isScreening = false;
   /** @internal Set if only violations matter. The run is then not repeated with other parameters, and notes if a verdict needs that. */
   skippedReruns: { wasNeeded: boolean } | undefined = undefined;
+  /** @internal Set if the run may handle further events once its result is complete. */
+  mayContinue = false;
   /** @internal Hides secrets in data that leaves the run, such as its result or an error. Programs set it. */
   mask: (<T>(data: T) => T) | undefined = undefined;
   readonly observers: Observer[] = [];
@@ -119,8 +121,10 @@ export class World {
   /** @internal */
   readonly guards: Guards;
   booting: Node | undefined = undefined;
-  /** The background flows that ended with an unhandled failure. */
-  readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
+  /** @internal The checks, if the run is to have their verdicts. The guard against endless loops evaluates them. */
+  finalChecks: { conclude(): unknown } | undefined = undefined;
+  /** By role, the first background flow that has died of an unhandled failure. */
+  readonly deadFlows = new Map<string, Diagnostic>();
   /** The random values that belong to a request rather than to one of its attempts. */
   readonly samples = new FirstValues<number>();
   /** @internal See `WorldOptions.sequences`. A search sets it before the scenario is built. */
@@ -131,6 +135,8 @@ export class World {
   readonly explored: ExploredSequence[] = [];
   /** @internal */
   readonly exploration: ExplorationClock = {};
+  /** @internal The errors that the pages of async nodes have not caught, by the keys of their diagnostics. */
+  readonly pageErrors = new Map<string, Diagnostic>();
   /** The functions that free host resources when the run ends. */
   readonly cleanUps: (() => void)[] = [];
   /** The diagnostics that must not change a verdict. */
@@ -229,6 +235,7 @@ export class World {
 
   /** Returns a random stream for building the scenario, such as for topologies or initial data. */
   random(name: string): RandomStream {
+    if (this.guards.host !== undefined) this.guards.host.draws++;
     return new RandomStream(this.seed, `build/${name}`);
   }
 
@@ -343,6 +350,14 @@ export class World {
     }
   }
 
+  /** A watchdog sets this, so that a repeat that it does not follow has its own timeout. */
+  restartTimeout?(): void;
+
+  /** @internal Evaluates the final checks. The command line's watchdog replaces it. */
+  finishChecks<T>(finish: () => T): T {
+    return finish();
+  }
+
   /** The state of each node when recording started. It is empty in an unrecorded run. */
   get initialStates(): Readonly<Record<string, unknown>> {
     return this.recording?.initial ?? {};
@@ -411,13 +426,6 @@ export class World {
   /** Runs `act` after the current handler returns, unless the node has crashed by then. */
   later(node: Node, act: () => void): void {
     this.deferred.push({ node, life: node.life, act, flow: undefined, sender: -1 });
-  }
-
-  /** Records that a background flow ended with an unhandled failure. */
-  abandoned(node: Node, failure: CallError): void {
-    this.trace?.at('note', node, `a flow ended with an unhandled failure: ${failure.message}`, this.queue.currentCause);
-    this.unhandled.first ??= `${node.id} at ${instantText(this.now)}: ${failure.message}`;
-    this.unhandled.count++;
   }
 
   spawn(node: Node, flow: Flow<unknown>): void {

@@ -123,10 +123,9 @@ test('a check’s timers fire in the order of their times, before the first even
   expect(fired).toEqual([5, 10, 'node', 11]);
 });
 
-test('a cyclic message with a function is copied, with a warning', async () => {
+test('a function in a cyclic message is found', async () => {
   const body = { callback: ignore };
-  const { actorWarnings } = await play((node) => node.send('a', 'm', Object.assign(body, { self: body })));
-  expect(actorWarnings).toHaveLength(1);
+  await expect(play((node) => node.send('a', 'm', Object.assign(body, { self: body })))).rejects.toThrow(/callback/);
 });
 
 test('a node’s own handler gets the message health from an async node', async () => {

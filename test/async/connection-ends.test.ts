@@ -99,16 +99,18 @@ test('a failed connect is definite, and makes its operation fail', async () => {
 });
 
 test.each([
-  ['onmessage', (connection) => (connection.onmessage = ignore), 1],
-  ['data', (connection) => connection.on('data', ignore), 1],
-  ['data and message', (connection) => connection.on('data', ignore).on('message', ignore), 0],
-  ['no listener yet', ignore, 0],
-])('messages that arrive at %s', async (_, server, warnings) => {
-  const { actorWarnings = [] } = await play(
-    pair((connection) => connection.send(1), server),
-    { ids },
-  );
-  expect(actorWarnings).toHaveLength(warnings);
+  ['onmessage', (connection) => (connection.onmessage = ignore), true],
+  ['data', (connection) => connection.on('data', ignore), true],
+  ['data and message', (connection) => connection.on('data', ignore).on('message', ignore), false],
+  ['no listener yet', ignore, false],
+])('messages that arrive at %s', async (_, server, isMistake) => {
+  const main = pair((connection) => connection.send(1), server);
+  expect(
+    await play(main, { ids }).then(
+      () => false,
+      () => true,
+    ),
+  ).toBe(isMistake);
 });
 
 test('a reset is not answered, so two ends that have forgotten their connection fall silent', async () => {

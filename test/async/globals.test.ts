@@ -85,23 +85,19 @@ test('a run inside another, such as the longer one for a slow operation, starts 
     await node.operation({ f: 'fast' }, () => 1);
     await node.operation({ f: 'stuck' }, () => new Promise(() => {}));
   };`);
-  const { diagnostics, actorWarnings } = await play(main, { ids });
-  expect([diagnostics.map(({ code }) => code), actorWarnings]).toEqual([['hanging-operation'], undefined]);
+  const { verdicts, actorWarnings } = await play(main, { ids });
+  expect([verdicts.at(-1).witness.subject, actorWarnings]).toEqual(['stuck', undefined]);
   expect('testValue' in globalThis).toBe(false);
 });
 
 const readsGlobal = () => [always('it is below 2', () => !(globalThis.testValue >= 2))];
 
-test.each([undefined, 0])('a check that reads a node’s global, at first %j, sees it with a warning', async (first) => {
+test.each([undefined, 0])('a check that reads a node’s global, at first %j, sees it', async (first) => {
   if (first !== undefined) globalThis.testValue = first;
-  const { status, actorWarnings } = await play(fileOf('export default () => { globalThis.testValue = 2; }'), {
+  const { status } = await play(fileOf('export default () => { globalThis.testValue = 2; }'), {
     checks: readsGlobal,
   });
-  expect([status, actorWarnings.map(({ code }) => code), globalThis.testValue]).toEqual([
-    'violated',
-    ['shared-state'],
-    first,
-  ]);
+  expect([status, globalThis.testValue]).toEqual(['violated', first]);
 });
 
 test('a check that reads a global in which several nodes count is an error', async () => {

@@ -1,8 +1,9 @@
 /** The default check of async nodes reports an operation that never ends, and no other. */
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { assertHolds } from '../../entries/assert-holds.ts';
-import { asyncNodes, ConfigError, crash, defineScenario, inOwnTurn, ms, partition } from '../../sim/index.ts';
-import { pause, run, s, violates } from '../../sim/index.ts';
+import { always, asyncNodes, ConfigError, crash, defineScenario, inOwnTurn, ms, partition } from '../../sim/index.ts';
+import { run, s, violates } from '../../sim/index.ts';
+import { preferringNew } from '../../sim/search/known/prefer-new.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { now, play, scenarioOf, sleep } from './play.ts';
 
@@ -22,22 +23,26 @@ const client =
 
 const busy = (main) => (node) => (setInterval(() => {}, 10), main(node));
 const warningsIn = ({ diagnostics }) => diagnostics.filter(({ code }) => code === 'hanging-operation');
+const declaring = (f, as) => ({ around: ({ exceptions }) => exceptions.set(`hanging-operation ${f}`, as) });
 const verdictIn = ({ verdicts }) => verdicts.find(({ check }) => check === CHECK);
 const outcomeOf = (result) => [verdictIn(result)?.status, warningsIn(result).map(({ subject }) => subject)];
 
-/** Returns the status of the check if it is turned on, and the number of simulations. */
-async function decide(main, { options, ...setting } = {}) {
+/** Returns the status of the check, and the number of simulations. */
+async function decide(main, setting = {}) {
   let runs = 0;
-  const result = await play(main, { options: { defaultChecks: true, ...options }, around: () => runs++, ...setting });
+  const result = await play(main, { around: () => runs++, ...setting });
   return { status: verdictIn(result)?.status, runs };
 }
 
 describe('an operation that never ends', () => {
   test.each([
-    ['a warning beside own checks', {}, [undefined, ['take']]],
+    ['a finding beside own checks', {}, ['violated', []]],
     ['a finding without checks', { checks: () => [] }, ['violated', []]],
     ['a finding with true', { options: { defaultChecks: true } }, ['violated', []]],
     ['a finding with hangs: true', { options: { defaultChecks: { hangs: true } } }, ['violated', []]],
+    ['a warning if it is accepted', declaring('take', 'accepted'), ['held', ['take']]],
+    ['dropped if it is intended', declaring('take', 'intended'), ['held', []]],
+    ['a finding if another is accepted', declaring('ping', 'accepted'), ['violated', []]],
     ['ignored with false', { checks: () => [], options: { defaultChecks: false } }, [undefined, []]],
   ])('is %s', async (_, setting, outcome) => {
     expect(outcomeOf(await play(client(forever), setting))).toEqual(outcome);
@@ -60,17 +65,14 @@ describe('an operation that never ends', () => {
     expect(verdictIn(await play(main, { ids: ['a', 'b'], faults, checks: () => [] })).witness.sentence).toMatch(end);
   });
 
-  test('leaves the run as it is', async () => {
-    const checked = await play(busy(client(forever)));
-    const unchecked = await play(busy(client(forever)), { options: { defaultChecks: false } });
-    expect({ ...checked, diagnostics: [] }).toEqual(unchecked);
-  });
-
   test.each([
     ['in a busy node', busy(client(forever)), {}],
     ['that began late in a busy node', busy(client(forever, { at: 4_000 })), {}],
     ['beside its own watchdog', client(() => (sleep(6_000), forever())), {}],
     ['beside a slow interval', (node) => (setInterval(() => {}, 1_000), client(forever, { at: 3_800 })(node)), {}],
+    ['that began just before the end', client(forever, { at: 4_999 }), {}],
+    ['beside its own timer of a week', busy(client(() => (sleep(604_800_000), forever()))), {}],
+    ['beside its own hourly interval', busy(client(() => (setInterval(() => {}, 3_600_000), forever()))), {}],
     ['in a short run', client(forever), { duration: '100ms' }],
     ['in a recorded run', client(forever), { record: true }],
     ['as a background job', client(forever, { invocation: { background: true } }), {}],
@@ -96,21 +98,38 @@ describe('an operation that never ends', () => {
           .then(() => sleep(4_500))
           .then(() => sleep(60_000)),
     ],
-  ])('is a warning although %s', async (_, main) => {
-    expect(outcomeOf(await play(main, { ids: ['a', 'b'] }))).toEqual([undefined, ['take']]);
+  ])('is found although %s', async (_, main) => {
+    expect(outcomeOf(await play(main, { ids: ['a', 'b'] }))).toEqual(['violated', []]);
   });
 
-  test('is a warning if one with another name is the finding', async () => {
-    const main = (node) => ['get', 'get', 'put'].forEach((f) => node.operation({ f }, forever));
-    expect(outcomeOf(await play(main, { checks: () => [] }))).toEqual(['violated', ['put']]);
+  const twoNames = (node) => ['get', 'get', 'put'].forEach((f) => node.operation({ f }, forever));
+
+  test('is listed if one with another name is the finding', async () => {
+    expect(verdictIn(await play(twoNames)).witness).toMatchObject({ subject: 'get', others: [expect.any(String)] });
   });
 
-  test('is advised to become a failure only if it is none yet', async () => {
-    const main = (node) => ['get', 'put'].forEach((f) => node.operation({ f }, forever));
-    const advised = async (setting) =>
-      warningsIn(await play(main, setting)).map(({ message }) => message.includes('defaultChecks: true'));
-    expect([await advised({}), await advised({ checks: () => [] })]).toEqual([[true, true], [false]]);
+  test('does not hide behind an accepted or a known one', async () => {
+    expect(verdictIn(await play(twoNames, declaring('get', 'accepted'))).witness.subject).toBe('put');
+    const scenario = preferringNew(scenarioOf(twoNames), () => [{ check: CHECK, violation: 'hanging operation: get' }]);
+    expect(verdictIn(await inOwnTurn(() => run(scenario))).witness.subject).toBe('put');
   });
+});
+
+test.each([
+  ['ends later', () => sleep(700)],
+  ['never ends', forever],
+])('an operation that %s leaves the result as it is', async (_, work) => {
+  const main = async (node) => {
+    const state = { count: 0 };
+    node.show(() => state);
+    setInterval(() => node.operation({ f: 'count' }, () => state.count++).then(console.log), 100);
+    await client(work, { at: 4_900 })(node);
+  };
+  const checks = ({ nodes: [a] }) => [always('within the run', (view) => view.state(a).count <= 50)];
+  const checked = await play(main, { checks });
+  const unchecked = await play(main, { checks, options: { defaultChecks: false } });
+  const { status, expectation } = unchecked;
+  expect({ ...checked, verdicts: checked.verdicts.slice(0, 1), status, expectation }).toEqual(unchecked);
 });
 
 describe('there is no alarm', () => {
@@ -120,7 +139,7 @@ describe('there is no alarm', () => {
 
   test.each([
     ['ends in time', client(() => sleep(10))],
-    ['has begun just before the end', client(forever, { at: 4_990 })],
+    ['has begun just before the end', client(() => sleep(20), { at: 4_990 })],
     [
       'is no slower than the earlier ones',
       async (node) => {
@@ -132,59 +151,9 @@ describe('there is no alarm', () => {
   });
 
   test.each([
-    ['waits for a timer that started with it', busy(client(() => sleep(86_400_000 * 2)))],
     ['is in a backoff', busy(client(() => sleep(1).then(() => sleep(4_000)), { at: 3_000 }))],
-  ])('and no further run for a warning about an operation that %s', async (_, main) => {
-    expect(await decide(main, { options: { defaultChecks: undefined } })).toEqual({ status: undefined, runs: 1 });
-  });
-
-  test.each([
-    ['less than a tenth of the run', 0, 4_501, [], 1],
-    ['a tenth of the run', 0, 4_500, [], 2],
-    ['less than twice as long as an earlier one', 500, 4_001, [], 1],
-    ['twice as long as an earlier one', 500, 4_000, [], 2],
-    ['half of the run, although an earlier one was slow', 2_000, 2_500, [], 2],
-    ['mostly during a fault', 0, 3_000, [[3_100, 1_600]], 1],
-    ['long enough before and after a fault together', 0, 3_000, [[3_300, 1_500]], 2],
-    ['less than twice as long as one before a fault', 500, 4_001, [[1_000, 100]], 1],
-    ['less than twice as long as one that a fault has slowed down', 500, 4_001, [[100, 100]], 2],
-  ])('before an operation is overdue: it has waited %s', async (_, usual, at, windows, runs) => {
-    const main = async (node) => {
-      if (node.id !== 'a') return;
-      await node.operation({ f: 'take' }, () => usual > 0 && sleep(usual));
-      await sleep(at - usual);
-      await node.operation({ f: 'take' }, forever);
-    };
-    const faults = windows.map(([start, length]) => pause({ node: 'b', at: ms(start), for: ms(length) }));
-    const status = runs === 1 ? 'held' : 'violated';
-    expect(await decide(main, { ids: ['a', 'b'], faults })).toEqual({ status, runs });
-  });
-
-  test('before an operation has waited twice as long as a late, quick one', async () => {
-    const main = async (node) => {
-      await sleep(3_000);
-      for (const work of [() => sleep(500), forever]) await node.operation({ f: 'take' }, work);
-    };
-    expect([await decide(main, { duration: '4400ms' }), await decide(main, { duration: '4600ms' })]).toEqual([
-      { status: 'held', runs: 1 },
-      { status: 'violated', runs: 2 },
-    ]);
-  });
-
-  test.each([
-    ['short', 100, 2],
-    ['long', 1_500, 1],
-  ])('and a further run for a warning only if the pending timers are short: %s', async (_, length, runs) => {
-    const main = client(() => sleep(1).then(() => (setInterval(() => {}, length), forever())), { at: 3_000 });
-    expect((await decide(main, { options: { defaultChecks: undefined } })).runs).toBe(runs);
-  });
-
-  test('for an operation whose timer outlasts the extension', async () => {
-    const main = busy(client(() => sleep(1).then(() => sleep(86_400_000))));
-    expect(await decide(main)).toEqual({ status: undefined, runs: 2 });
-  });
-
-  test.each([
+    ['waits for two days in a busy system', busy(client(() => sleep(86_400_000 * 2)))],
+    ['waits for an hour three times in a busy system', busy(client(steps(3, 3_600_000)))],
     ['takes many steps', busy(client(steps(25, 1_000)))],
     ['takes minutes in a quiet system', client(steps(600, 1_000))],
     ['waits for a later timer in a busy system', busy(client(() => sleep(1).then(() => sleep(100_000))))],
@@ -193,13 +162,14 @@ describe('there is no alarm', () => {
       (node) => client(() => steps(10, 1_000)().then(() => Promise.reject(new Error('late'))))(node).catch(() => {}),
     ],
   ])('for an operation that %s', async (_, main) => {
-    expect(await decide(main)).toEqual({ status: 'held', runs: 2 });
+    expect(await decide(main)).toEqual({ status: 'held', runs: 1 });
+    expect(await decide(main, { record: true })).toEqual({ status: 'held', runs: 2 });
   });
 
   test('for an operation that ends within the configured time', async () => {
     const main = busy(client(steps(60, 1_000)));
     expect((await decide(main)).status).toBe('violated');
-    expect((await decide(main, { options: { defaultChecks: { hangs: true, within: '1m' } } })).status).toBe('held');
+    expect((await decide(main, { options: { defaultChecks: { within: '1m' } } })).status).toBe('held');
   });
 
   test('for a long poll', async () => {
@@ -274,7 +244,7 @@ test('a scenario without checks keeps its recovery check, and may expect a hang'
 });
 
 describe('a reply that only some schedules lose', () => {
-  const asking = (timeout, options) =>
+  const asking = (timeout) =>
     scenarioOf(
       async (node) => {
         let answer;
@@ -287,28 +257,14 @@ describe('a reply that only some schedules lose', () => {
           });
         if (node.id === 'a') for (;;) await node.operation({ f: 'ask' }, ask).then(() => sleep(100));
       },
-      { ids: ['a', 'b'], options },
+      { ids: ['a', 'b'] },
     );
-
-  async function warningsDuring(act) {
-    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
-    try {
-      await inOwnTurn(act);
-      return warn.mock.calls.flat().filter((line) => /hangs\.test\.ts:\d+/.test(line));
-    } finally {
-      warn.mockRestore();
-    }
-  }
 
   const search = (scenario) => () =>
     assertHolds(scenario, { seed: '1', schedules: 12, profile: 'partitions', out: newFolder() });
 
-  test('is one warning of a search', async () => {
-    expect(await warningsDuring(search(asking()))).toHaveLength(1);
-  });
-
-  test('fails a search that opts in, unless the request has a timeout @slow', async () => {
-    await expect(inOwnTurn(search(asking(undefined, { defaultChecks: true })))).rejects.toThrow(CHECK);
-    expect(await warningsDuring(search(asking(300, { defaultChecks: true })))).toEqual([]);
+  test('fails a search, unless the request has a timeout @slow', async () => {
+    await expect(inOwnTurn(search(asking()))).rejects.toThrow(CHECK);
+    await inOwnTurn(search(asking(300)));
   });
 });

@@ -47,12 +47,10 @@ test.each(VALUES)('checks of states and of actors compare %s by its contents', (
   expect(new Set([1, 1, 2].map((n) => comparableJson(valueOf(n)))).size).toBe(2);
 });
 
-test('private fields that no check can see get a warning in an input, but not in an output', async () => {
-  const warningsOf = async (input) => {
-    const main = ({ operation }) => operation({ f: 'save', input }, () => new Secret(1));
-    return (await play(main)).actorWarnings?.map(({ code }) => code);
-  };
-  expect([await warningsOf(new Secret(1)), await warningsOf(1)]).toEqual([['async-api'], undefined]);
+test('private fields that no check can see are an error in an input, but not in an output', async () => {
+  const saving = (input) => play(({ operation }) => operation({ f: 'save', input }, () => new Secret(1)));
+  await expect(saving(new Secret(1))).rejects.toThrow(/Secret/);
+  expect((await saving(1)).status).toBe('held');
 });
 
 test('an instance keeps its public fields, and a toJSON that throws does not fail the operation', async () => {

@@ -1,4 +1,4 @@
-/** A wrong use of the API is an error. If a correct program may use it in that way, it is a warning. */
+/** A wrong use of the API is an error. */
 import { expect, test } from '@jest/globals';
 import { ConfigError, crash, reject } from '../../sim/index.ts';
 import { notesOf, now, play, sleep } from './play.ts';
@@ -40,16 +40,6 @@ test.each([
     /get\(n\) of the stored value k/,
   ],
   ['a promise in a batch', (node) => node.storage.batch([{ type: 'put', key: 'k', value: sleep(1) }]), /is a promise/],
-  [
-    'a call of a function from a message',
-    (node) => (node.listen((_, { done }) => done()), node.send('a', 'job', { done: ignore })),
-    /field done of the message job is a function/,
-  ],
-  [
-    'a call of a stored function',
-    ({ storage }) => storage.put('k', [ignore]).then(async () => (await storage.get('k'))[0]()),
-    /is a function/,
-  ],
   ['a promise as an input', (node) => node.operation({ f: 'write', input: sleep(1) }, ignore), /input .* promise/],
   ['options as the timeout', (node) => node.call('a', 'x', 1, { timeout: 5 }), /timeout of node\.call/],
   ['NaN as the timeout', (node) => node.call('a', 'x', 1, NaN), /timeout of node\.call/],
@@ -66,11 +56,12 @@ test.each([
 
 class Job {
   ready = sleep(1);
+  cancel = ignore;
 }
 
 test.each([
   ['a function that is never called', (node) => (node.listen(ignore), node.send('a', 'job', { log: ignore }))],
-  ['the promise of a class', ({ storage }) => storage.put('job', new Job())],
+  ['a stored function', ({ storage }) => storage.put('k', [ignore])],
   ['a promise in a shown field', (node) => node.show(() => ({ status: Promise.resolve('leader') }))],
   [
     'show without a return',
@@ -85,20 +76,24 @@ test.each([
     'a listener for data',
     async (node) => (node.accept((connection) => connection.on('data', ignore)), (await node.connect('a')).send(1)),
   ],
-])('%s gives a warning with its line', async (_, main) => {
-  const { status, actorWarnings } = await play(main);
-  expect([status, actorWarnings]).toEqual([
-    'held',
-    [expect.objectContaining({ code: 'async-api', source: expect.stringMatching(/^mistakes\.test\.ts:/) })],
+])('%s is an error with its line, unless the project accepts it', async (_, main) => {
+  const error = await play(main).catch((thrown) => thrown);
+  expect([error instanceof ConfigError, error.message]).toEqual([
+    true,
+    expect.stringMatching(/^mistakes\.test\.ts:\d+: /),
   ]);
+  const around = ({ exceptions }) => exceptions.set(`async-api ${error.field}`, 'accepted');
+  expect(await play(main, { around })).toMatchObject({ status: 'held', actorWarnings: [{ code: 'async-api' }] });
 });
 
 test.each([
   ['a shown object that has a promise', (node, ready = sleep(1)) => node.show(() => ({ ready }))],
   ['a state that is not there yet', (node, state = undefined) => node.show(() => state)],
   ['the unused result of a one-way message', (node) => (node.listen(() => ignore), node.send('a', 'x'))],
-])('%s gives no warning', async (_, main) => {
-  expect(await play((node) => main(node))).not.toHaveProperty('actorWarnings');
+  ['the promises and functions of an instance', ({ storage }) => storage.put('job', new Job())],
+  ['a record with toJSON', ({ storage }) => storage.put('job', { toJSON: ignore })],
+])('%s is no mistake', async (_, main) => {
+  expect((await play((node) => main(node))).status).toBe('held');
 });
 
 test('a call with an infinite timeout waits for its reply', async () => {

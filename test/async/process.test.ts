@@ -110,10 +110,10 @@ test('each boot has its own environment, and the host keeps its own', async () =
   expect(await notesOf(counting, { faults })).toEqual([1, 1]);
 });
 
-test('a check that reads a node’s variable of the environment sees it, with a warning', async () => {
+test('a check that reads a node’s variable of the environment sees it', async () => {
   const checks = () => [always('unset', () => process.env.ORRERY_TEST_ID === undefined)];
-  const { status, actorWarnings } = await play(() => void (process.env.ORRERY_TEST_ID = 'a'), { checks });
-  expect([status, actorWarnings.map(({ code }) => code)]).toEqual(['violated', ['shared-state']]);
+  const { status } = await play(() => void (process.env.ORRERY_TEST_ID = 'a'), { checks });
+  expect(status).toBe('violated');
 });
 
 test('each boot has its own process id, and each node its own host name', async () => {

@@ -17,6 +17,7 @@ import { expect, test } from '@jest/globals';
 import { crash } from '../../sim/index.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { notesOf, now, play, sleep } from './play.ts';
+import { gapsOf } from '../support/gaps.ts';
 
 const newFolder = temporaryFolders('real-io');
 const HERE = /^real-io\.test\.ts:\d+: a \(peer\).*real I\/O/;
@@ -138,8 +139,8 @@ test.each([
   expect(await refusalOf(act)).toContain(name);
 });
 
-test('a blocking wait warns if it has taken time', async () => {
-  const codesOf = async (value) => (await play(() => Atomics.wait(newFlag(), 0, value, 1))).actorWarnings?.[0].code;
+test('a blocking wait is a gap if it has taken time', async () => {
+  const codesOf = async (value) => gapsOf(await play(() => Atomics.wait(newFlag(), 0, value, 1)))[0]?.code;
   expect([await codesOf(0), await codesOf(1)]).toEqual(['host-time', undefined]);
 });
 
@@ -245,7 +246,7 @@ test('a crash ends the work of the thread pool', async () => {
   expect([await notesOf(main), await notesOf(main, { faults })]).toEqual([[6], []]);
 });
 
-test('a wait for a promise from outside the nodes warns, unless it settles', async () => {
-  const codesOf = async (promise) => (await play(async () => await promise)).actorWarnings?.map(({ code }) => code);
-  expect([await codesOf(new Promise(ignore)), await codesOf(Promise.resolve())]).toEqual([['host-async'], undefined]);
+test('a wait for a promise from outside the nodes is a gap, unless it settles', async () => {
+  const codesOf = async (promise) => gapsOf(await play(async () => await promise)).map(({ code }) => code);
+  expect([await codesOf(new Promise(ignore)), await codesOf(Promise.resolve())]).toEqual([['host-async'], []]);
 });

@@ -115,27 +115,20 @@ test.each([
   ['a set', (work) => new Set([work]), (set) => [...set]],
   ['a map', (work) => new Map([[1, work]]), (map) => [...map.values()]],
   ['a list', (work) => [work], (list) => list],
-  ['the body', (work) => work, (work) => [work]],
-])('a function in %s cannot be called by the receiver', async (_, wrap, unwrap) => {
+  ['a field', (work) => work, (work) => [work]],
+])('a function in %s of an instance cannot be called by the receiver', async (_, wrap, unwrap) => {
   const calls = [];
   const main = (node) => {
-    node.listen((_message, body) => unwrap(body).forEach((work) => work()));
-    node.send(
-      'a',
-      'm',
-      wrap(() => calls.push('called')),
-    );
+    node.listen((_message, body) => unwrap(body.part).forEach((work) => work()));
+    node.send('a', 'm', Object.assign(new (class Job {})(), { part: wrap(() => calls.push('called')) }));
   };
   expect([await errorOf(main), calls]).toEqual([expect.stringContaining('is a function'), []]);
 });
 
-test('the warning about a function names the whole message, or its field', async () => {
-  const warningFor = async (body) => {
-    const { actorWarnings } = await play((node) => (node.listen(ignore), node.send('a', 'm', body)));
-    return actorWarnings[0].message;
-  };
-  expect(await warningFor(ignore)).toMatch(/: the message m is a function/);
-  expect(await warningFor({ done: ignore })).toMatch(/: the field done of the message m is a function/);
+test('the error about a function names the whole message, or its field', async () => {
+  const errorFor = (body) => play((node) => (node.listen(ignore), node.send('a', 'm', body))).catch(String);
+  expect(await errorFor(ignore)).toMatch(/: the message m is a function/);
+  expect(await errorFor({ done: ignore })).toMatch(/: the field done of the message m is a function/);
 });
 
 test('a cleared timer of Node does not fire, and the others do', async () => {

@@ -4,14 +4,18 @@ import { skippedBySeed } from '../../sim/check/core/applicability.ts';
 import { CheckRunner } from '../../sim/check/core/check-runner.ts';
 import { DEFAULT_CHECKS, defaultVerdicts } from '../../sim/check/core/default-checks.ts';
 import { SIMULATION_GAP, undecidedAfterGaps } from '../../sim/check/core/gaps.ts';
-import { withCauses } from '../../sim/check/core/loss.ts';
+import { withCause } from '../../sim/check/core/loss.ts';
 import { withPending } from '../../sim/check/core/pending.ts';
 import { SET_UP_PROBLEMS, setUpVerdicts, undecidedIfUnreachable } from '../../sim/check/core/set-up-problems.ts';
 import { START_UP_FAILURE, startUpVerdicts } from '../../sim/check/core/start-up.ts';
 import { validateChecks, validateVerdict } from '../../sim/check/core/validation.ts';
 import { s, SimulationError } from '../../sim/index.ts';
 
-const worldOf = (...specs) => ({ observers: [], nodes: specs.map((spec, i) => ({ id: `n${i}`, actor: { spec } })) });
+const worldOf = (...specs) => ({
+  observers: [],
+  finishChecks: (finish) => finish(),
+  nodes: specs.map((spec, i) => ({ id: `n${i}`, actor: { spec } })),
+});
 const held = { check: 'mine', kind: 'always', status: 'held', message: '' };
 const violated = (witness = {}) => ({ ...held, status: 'violated', witness });
 const outcomeOf = ({ status, reason }) => reason ?? status;
@@ -106,7 +110,7 @@ test('a loss in a failover names the faults on the node between the acknowledgem
   ].map((fields) => ({ at: 0, nodes: ['a'], effects: 1, ...fields }));
   const failovers = [9, 20, 30].map((at) => ({ kind: 'failover', node: 'a', at }));
   const lost = violated({ lost: { operation: 0 } });
-  const [{ witness }] = withCauses([lost], [{ node: 'a', completedAt: 10 }], failovers, faults);
+  const witness = withCause(lost.witness, [{ node: 'a', completedAt: 10 }], failovers, faults);
   expect(witness.lost.by).toMatchObject({ at: 20, faults: faults.slice(0, 3).map(({ id }) => id) });
 });
 

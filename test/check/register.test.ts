@@ -125,8 +125,8 @@ describe('a violation is described by its two contradictory facts', () => {
 
   test('a rejected compare-and-set although the value matched throughout', () => {
     const rows = history(['c1', 'write', 1, 1, 2], ['c2', 'cas', [1, 2], 3, 4, failed(PRECONDITION_FAILED)]);
-    expect(checkRegister(rows).status).toBe('held');
-    const told = violation(rows, { failedCasObserves: true });
+    expect(checkRegister(rows, { failedCasObserves: false }).status).toBe('held');
+    const told = violation(rows);
     expect(told.sentence).toBe(
       "c2's compare-and-set of x from 1 to 2 was rejected (0.0030–0.0040 s) although only x=1 was possible there",
     );
@@ -264,6 +264,7 @@ describe('the two decision procedures', () => {
         failed: 5,
         wrong: 0,
       }),
+      { failedCasObserves: false },
     );
     expect(once).toMatchObject({ status: 'held', steps: 0 });
     const again = checkRegister(
@@ -347,7 +348,7 @@ describe('the two decision procedures', () => {
     let told = 0;
     for (let seed = 0; seed < 2_000; seed++) {
       const operations = smallHistory(seed);
-      const { witness } = checkRegister(operations);
+      const { witness } = checkRegister(operations, { failedCasObserves: false });
       if (witness === undefined) continue;
       const failing = witness.facts?.['failingEvent'] as number;
       const { order, operations: certain } = witness.explained!;

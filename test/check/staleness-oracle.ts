@@ -1,6 +1,7 @@
 /** Brute-force checks of bounded staleness. */
 import type { Operation } from '../../sim/history/operation.ts';
 import { explainable, registerSpec } from './brute-force.ts';
+import { isRejectedCas } from '../../sim/history/operation.ts';
 
 /**
  * Tries every order, with each read allowed to start `within` earlier. Times and event numbers must agree in the
@@ -15,7 +16,7 @@ export function bruteStale(operations: readonly Operation[], within: number): bo
       invoked: place(op.f === 'read' ? op.invokedAt - within : op.invokedAt, op.invoked),
       completed: op.completed === Number.MAX_SAFE_INTEGER ? Infinity : place(op.completedAt, op.completed),
     }));
-  return explainable(moved, registerSpec(null));
+  return explainable(moved, registerSpec(null), (op) => op.f === 'cas' && isRejectedCas(op));
 }
 
 /** Returns the largest number of versions that any read is behind, or undefined if a read has no writer. */

@@ -17,7 +17,10 @@ function steadyView(requests, { gauge, fields, ...options } = {}) {
     largestCount: () => 3200,
   };
   const view = viewOf(requests, { metrics, ...fields });
-  view.steadyState = steadyStateRules({ from: 0, until: '32s', durationParam: 'duration', ...options })(view);
+  view.steadyState = steadyStateRules(
+    { from: 0, until: '32s', durationParam: 'duration', ...options },
+    new Map(),
+  )(view);
   return view;
 }
 

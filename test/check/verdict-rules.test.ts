@@ -13,7 +13,7 @@ import { scenarioOf } from '../run/ticking.ts';
 
 const END = s(30);
 const CONDITIONS =
-  'extended early unloaded worsens baseline late idle missed unreachable dead gap dropped cut default recovers degraded web probing listed'.split(
+  'extended early unloaded worsens baseline late idle missed unreachable dead gap cut default recovers degraded web probing listed'.split(
     ' ',
   );
 
@@ -35,9 +35,7 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
     [START_UP_FAILURE]: () => when('dead', { at: 0, isAtBoot: true, reason: '' }),
     [SIMULATION_GAP]: () => when('gap', { at: s(10), reason: '' }),
   };
-  const guards = { droppedCallback: () => when('dropped', { subject: 'a promise', message: '' }) };
   const world = {
-    guards,
     queue: { isClosed: false },
     nodes: [{ id: 'api', actor: { spec } }],
     network: { dead: { usesWeb: when('web', true), afterCrashes: [], dueAt: () => when('probing', s(60)) ?? 0 } },
@@ -128,7 +126,6 @@ test('each rule makes every change of status that it declares, and no other', ()
 
 test.each([
   [['worsens', 'late'], 'check 0', 'worsening'],
-  [['dropped', 'late', 'idle'], 'check 0', 'dropped-callback'],
   [['late', 'idle'], 'check 0', 'fault-missed'],
   [['idle', 'missed'], 'check 0', 'no-progress'],
   [['late'], 'assertion', 'fault-missed'],

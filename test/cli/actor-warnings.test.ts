@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { buildSync } from 'esbuild';
 import { unusedFlows } from '../../cli/load/unused-flows.ts';
 import { assertHolds } from '../../entries/test.ts';
@@ -8,17 +8,14 @@ import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const folder = temporaryFolder('warnings');
-const file = join(folder, 'careless.js');
-writeFileSync(
-  file,
-  `import { defineScenario, finalState, holds } from 'orrery';
+const careless = (name, statement) => {
+  const file = join(folder, `${name}.js`);
+  writeFileSync(
+    file,
+    `import { defineScenario, finalState, holds } from 'orrery';
 function* save(ctx) { yield* ctx.disk.fsync(); }
 function start(state, ctx) {
-  ctx.send(ctx.self, 'take', { list: state.list });
-  ctx.sleep(1);
-  process.cpuUsage();
-  void (async () => {})();
-  save(ctx);
+  ${statement};
 }
 const actor = { role: 'server', init: () => ({ list: [] }), start, on: { take() {} } };
 export default defineScenario({
@@ -26,29 +23,25 @@ export default defineScenario({
   build: ({ world }) => ({ node: world.node('n', { actor }) }),
   checks: () => [finalState('anything', () => true)],
 });`,
-);
-const SOURCES = [4, 5, 6, 7, 8].map((line) => `careless.js:${line}`);
-const sourcesIn = (text: string) => text.match(/careless\.js:\d+/g);
+  );
+  return file;
+};
 
-test.each([[['run']], [['search', '--seed=1', '--schedules=4', '--jobs=1']]])(
-  '%j passes and shows each mistake once @slow',
-  (args) => {
+describe.each([
+  ['wait', 'ctx.sleep(1)', 2],
+  ['flow', 'save(ctx)', 2],
+  ['promise', 'Promise.resolve().then(() => {})', 3],
+])('a careless %s @slow', (name, statement, code) => {
+  const file = careless(name, statement);
+
+  test.each([[['run']], [['search', '--seed=1', '--schedules=4', '--jobs=1']]])('ends %j with its line', (args) => {
     const { status, stdout, stderr } = runOrrery([...args, file], { cwd: folder });
-    expect(sourcesIn(stdout + stderr)).toEqual(SOURCES);
-    expect(status).toBe(0);
-  },
-);
+    expect([status, stdout + stderr]).toEqual([code, expect.stringContaining(`${name}.js:4`)]);
+  });
 
-test('assertHolds passes and shows each mistake once @slow', () => {
-  const { warn } = console;
-  const lines: string[] = [];
-  console.warn = (line) => void lines.push(line);
-  try {
-    assertHolds(file, { seed: '1', schedules: 4, jobs: 1, out: folder });
-  } finally {
-    console.warn = warn;
-  }
-  expect(sourcesIn(lines.join())).toEqual(SOURCES);
+  test('fails assertHolds with its line', () => {
+    expect(() => assertHolds(file, { seed: '1', schedules: 4, jobs: 1, out: folder })).toThrow(`${name}.js:4`);
+  });
 });
 
 test.each([

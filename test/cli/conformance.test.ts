@@ -105,7 +105,7 @@ describe('an error before any run', () => {
       project({ ...DRAFTS, 'bad.yaml': 'a: 1' }),
       'run bad.yaml drafts.yaml',
     );
-    expect(runs.map(({ report }) => report.status)).toEqual(['passed', 'error']);
+    expect(runs.map(({ report }) => report.status)).toEqual(['failed', 'error']);
   });
 });
 
@@ -149,11 +149,10 @@ describe('lost work @slow', () => {
     ['passed', 'compare drafts.yaml drafts.yaml --with memory.write-policy=write-through -n 2'],
     ['passed', 'journey drafts.yaml'],
     ['failed', 'weak-points drafts.yaml --no-pairs -j 1'],
-  ])('is a warning, and the status is %s: %s', async (status, line) => {
+  ])('is reported, and the status is %s: %s', async (status, line) => {
     const cwd = project(DRAFTS);
-    const { report, err } = await expectStatus(status, cwd, `${line} --seed 1 -r html=page.html`);
-    expect(codesOf(report)).toContain('lost-work');
-    for (const text of [err, read(cwd, 'page.html')]) expect(text).toContain('[lost-work]');
+    const { err } = await expectStatus(status, cwd, `${line} --seed 1 -r html=page.html`);
+    for (const text of [err, read(cwd, 'page.html')]) expect(text).toContain('lost-work memory');
   });
 
   test('belongs to its configuration, and can be accepted', async () => {

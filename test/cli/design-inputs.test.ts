@@ -1,6 +1,7 @@
 /** Runs small designs whose warnings or results are easy to get wrong. */
 import { describe, expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
+import { noticedIn } from '../support/run-design.ts';
 
 const fileOf = (name) => `test/fixtures/designs/${name}.yaml`;
 const runOf = async (name) => JSON.parse((await attempt(['run', fileOf(name), '--json'])).out.join('\n')).runs[0];
@@ -10,16 +11,16 @@ describe('a reference design @slow', () => {
     ['loss-exits-zero', ['lost-work']],
     ['outside-every-zone', ['unplaced-component']],
     ['call-never-made', ['ineffective-setting']],
-    ['default-hides-duplicates', ['hidden-duplicates']],
+    ['default-hides-duplicates', ['repeated-work']],
     ['write-reaches-no-store', ['misrouted-work']],
-    ['harmful-advice', ['repeated-work']],
+    ['harmful-advice', []],
     ['false-saturation', []],
     ['log-consumer-cannot-call', []],
     ['limit-per-key', []],
     ['warning-about-declared-behaviour', []],
     ['overload-never-decided', []],
-  ])('%s has the warnings %j', async (name, codes) => {
-    expect((await runOf(name)).report.warnings.map(({ code }) => code)).toEqual(codes);
+  ])('%s has the diagnostics %j', async (name, codes) => {
+    expect(noticedIn((await runOf(name)).result).map(({ code }) => code)).toEqual(codes);
   });
 
   test('has its stale reads counted at any size', async () => {

@@ -28,9 +28,9 @@ test.each([
   ['availability: 50%', '1/r2/+1s-load', false],
   ['recovery: within 2s', '1/r2/+3s-load', true],
   ['writes: never lost', '1/storm2', false],
-])('with "%s", the seed %s fails --strict: %s @slow', async (check, seed, isSkipped) => {
-  const { code, err } = await invoke('run', { design: quorums(2, check) }, '--seed', seed);
-  expect([code, err.includes('[skipped-check]')]).toEqual([Number(isSkipped), isSkipped]);
+])('with "%s", the seed %s leaves the run undecided: %s @slow', async (check, seed, isSkipped) => {
+  const { code, out } = await invoke('run', { design: quorums(2, check) }, '--seed', seed);
+  expect([code, out.join().includes('skipped-check')]).toEqual([isSkipped ? 3 : 0, isSkipped]);
 });
 
 test('the finding of a storm offers no seed that skips an SLO @slow @long', async () => {
@@ -40,7 +40,7 @@ test('the finding of a storm offers no seed that skips an SLO @slow @long', asyn
   expect([seed, regression?.seed ?? ''].map((one) => one.includes('storm'))).toEqual([true, false]);
 });
 
-test('the printed entry for lost work accepts only its cause, and one without a cause shows what it hides @slow', async () => {
+test('the printed line for lost work accepts only its cause, and an entry without a cause shows what it hides @slow', async () => {
   const design = `question: q
 duration: 12s
 components:
@@ -52,11 +52,13 @@ faults: [{ crash: db.1, at: 3s, for: 2s }]
 checks: [availability: 90%]
 `;
   const failing = '--param=writer.error-rate=60%';
-  const known = /- \{ scenario.*/.exec((await invoke('run', { design })).out)[0].replace('""', 'Only drafts.');
+  const printed = (await invoke('run', { design })).out.join(' ').replaceAll(/\s+/g, ' ');
+  const [line] = /intended: \{.*?\}/.exec(printed);
   // Users commit this key.
-  expect(known).toContain('cause: missing-from db');
-  expect((await invoke('run', { design, known })).code).toBe(0);
-  expect((await invoke('run', { design, known }, failing)).code).toBe(1);
-  const broad = await invoke('run', { design, known: known.replace(/cause: [^,]*,/, '') }, failing);
+  expect(line).toContain("'lost-work db (missing-from db)'");
+  expect((await invoke('run', { design: design + line })).code).toBe(0);
+  expect((await invoke('run', { design: design + line }, failing)).code).toBe(1);
+  const known = '- { scenario: shop, warning: lost-work, subject: db, reason: Only drafts. }';
+  const broad = await invoke('run', { design, known }, failing);
   expect([broad.code, broad.out.join()]).toEqual([0, expect.stringContaining('async-call error writer')]);
 });

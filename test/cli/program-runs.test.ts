@@ -44,7 +44,7 @@ test('one recording confirms a finding and provides its reports, and a replay wi
   expect(orrery(...kept, '-r', 'html')).toMatchObject({ status: 0, runs: 'R' });
 }, 120_000);
 
-test('two checks that fail without faults share an example, whose report is about its own check and says that the timing varies @slow', () => {
+test('two checks that fail without faults share an example, whose report is about its own check @slow', () => {
   const cwd = project({
     'app.cjs': 'setInterval(() => {}, 1000);',
     'app.ts': scenario(
@@ -61,7 +61,6 @@ test('two checks that fail without faults share an example, whose report is abou
     const read = (extension) => readFileSync(join(cwd, `${base}.${extension}`), 'utf8');
     expect(read('md').split('\n')[0]).toContain(check);
     expect(/<title>.*<\/title>/.exec(read('html'))?.[0]).toContain(check);
-    expect(text).toMatch(/^ +timing /m);
     expect(text).toContain('faults: () => [],');
     expect(text).not.toMatch(/0 → 0|--budget/);
   }

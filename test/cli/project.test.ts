@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { configurationIn } from '../../cli/project/configuration.ts';
 import { allScenarios } from '../../cli/load/bundled-scenarios.ts';
-import { runOrrery, startOrrery } from '../support/command.ts';
+import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const scratch = temporaryFolder('project');
@@ -79,11 +79,10 @@ checks: { p99: 50ms }`;
 });
 
 describe('orrery run without arguments', () => {
-  test('first says how to run a file, if it falls back to the bundled scenarios @slow', async () => {
-    const child = startOrrery(['run', '--jobs=1'], { cwd: folderWith({ 'package.json': '{}', 'api.yaml': '' }) });
-    const first = await new Promise((resolve) => child.stderr.once('data', resolve));
-    child.kill('SIGKILL');
-    expect(String(first)).toContain('orrery run FILE');
+  test('does not fall back on the bundled scenarios @slow', () => {
+    const { code, out, err } = orrery(folderWith({ 'package.json': '{}', 'api.yaml': '' }), 'run');
+    expect([code, out]).toEqual([4, '']);
+    expect(err).toContain('--bundled');
   });
 
   test('runs the folder’s scenario files and names the project first @slow', () => {

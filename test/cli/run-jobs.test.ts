@@ -65,7 +65,7 @@ export default [
   scenario('no-list', { checks: () => always('fine', () => true) }),
   scenario('ticking', { build: () => ({ timer: setInterval(() => {}, 1000) }) }),
   scenario('leaving', { build: () => process.exit(0) }),
-  scenario('losing', { build: () => void (async () => { throw new Error('lost'); })() }),
+  scenario('losing', { build: ({ world }) => void [world.node('n', { actor: { role: 'idle', init: () => ({}) } }), (async () => { throw new Error('lost'); })()] }),
   scenario('sound', { harmlessCallbacks: ['setInterval()'] }),
 ];
 `;

@@ -59,9 +59,9 @@ const TROUBLES = {
   // The first run of a worker takes longer than the grace period of an interrupted search. It uses no CPU.
   sleeps: 'if (beats === 1) sleep(13_000)',
   // Every run takes 0.6 s.
-  steady: 'if (++ticks === 1) sleep(600)',
+  steady: 'if (ctx.self.id === "n2" && ++ticks === 1) sleep(600)',
   // Only the investigation of the first schedule gets this far.
-  lingers: 'if (beats === 250) sleep(5_000)',
+  lingers: 'if (beats === 1_250) sleep(5_000)',
   slow: 'if (beats % 100 === 1) spin(700)',
 };
 

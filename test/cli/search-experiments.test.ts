@@ -12,6 +12,10 @@ const folder = temporaryFolder('experiments');
 const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
 writeFileSync(join(folder, 'lab.ts'), SCRIPTED_EXPERIMENTS);
 writeFileSync(join(folder, 'app.cjs'), 'setInterval(() => {}, 60_000);');
+writeFileSync(
+  join(folder, 'orrery.known.yaml'),
+  '- { scenario: lab, warning: tolerated-difference, subject: PUT /prices, reason: Prices may lag. }',
+);
 
 /** `runs` lists the tasks that were run. SIGINT is sent once stderr contains `interruptAt`. */
 async function orrery(line: string, { env = {}, interruptAt = '' } = {}) {

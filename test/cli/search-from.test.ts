@@ -40,7 +40,7 @@ describe('a search from a repro @slow', () => {
   test('passes if a new default fixes the bug', async () => {
     const fixed = edited(LATE_END, SLOWER, ['flag(false', 'flag(true']);
     const { code, out } = await search(fixed, '--from', REPRO, '--schedules=40', '--strict', '--reporter=github');
-    expect([code, out]).toEqual([0, []]);
+    expect([code, out]).toEqual([0, [expect.stringMatching(/^::warning title=.*old-repro::/)]]);
   });
 
   test('keeps the fault that loses a job, also after a change of the load and of the instances @long', async () => {

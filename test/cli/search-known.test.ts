@@ -169,7 +169,7 @@ export default defineScenario({
   const search = () => orrery('search src/jobs.ts --seed 1 --schedules 1 --jobs 1 --no-shrink --verbose');
   const matched = ['RangeError', 'TypeError'].flatMap((error) => {
     const { file, stderr } = search();
-    expect(stderr).toContain('TypeError');
+    expect(stderr).toContain(error);
     expect(file.findings).toMatchObject([
       { identities: [{ violation: `uncaught error: job: Uncaught ${error}: at #` }] },
     ]);

@@ -1,4 +1,4 @@
-/** Every command reports the same lost work, fails for it with `--strict`, and passes if it is accepted. */
+/** Every command fails for the same lost work, and passes if it is accepted. `--strict` fails for advice too. */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -27,16 +27,15 @@ const entry = (subject) => `- { scenario: store, warning: lost-work, subject: ${
 const OUT = ['--out', root];
 
 test.each([
-  ['run', OUT, 0],
-  ['search', ['--seed', '1', '--schedules', '12', '--profile', 'crashes', '--jobs', '1', ...OUT], 0],
-  ['weak-points', ['--no-pairs', '--jobs', '1'], 1],
-])('%s reports lost work @slow', async (command, flags, code) => {
+  ['run', OUT],
+  ['search', ['--seed', '1', '--schedules', '12', '--profile', 'crashes', '--jobs', '1', ...OUT]],
+  ['weak-points', ['--no-pairs', '--jobs', '1']],
+])('%s fails for lost work @slow', async (command, flags) => {
   const invoke = (known, ...more) => attempt([command, project(LAGGING, known), ...flags, ...more]);
   const plain = await invoke(undefined);
-  expect(plain.code).toBe(code);
-  expect([plain.out, plain.err].join()).toContain('[lost-work]');
-  expect((await invoke(undefined, '--strict')).code).toBe(1);
-  expect((await invoke(entry('other'), '--strict')).code).toBe(1);
+  expect(plain.code).toBe(1);
+  expect([plain.out, plain.err].join()).toContain('lost-work');
+  expect((await invoke(entry('other'))).code).toBe(1);
   expect((await invoke(entry('rows'), '--strict')).code).toBe(0);
 });
 

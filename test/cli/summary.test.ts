@@ -35,10 +35,10 @@ test.each([
 test('many runs print no summary, but their warnings and their JSON @slow', () => {
   const { stdout, stderr } = run('one.yaml', 'two.yaml', '-r', 'list', '-r', 'json=runs.json');
   expect(stdout).not.toContain('bottleneck');
-  expect(stderr.match(/^warning: (one|two): .*unused/gm)).toHaveLength(4);
+  expect(stderr.match(/^warning: (one|two): .*unused/gm)).toHaveLength(2);
   const { runs } = JSON.parse(readFileSync(join(folder, 'runs.json'), 'utf8')) as { runs: RunEntry[] };
   for (const { summary, warnings, result } of runs) {
     expect(summary?.clients[0]?.requests.total).toBe(result.operations.length);
-    expect(warnings?.map(({ code }) => code)).toEqual(expect.arrayContaining(['fault-without-effect', 'no-traffic']));
+    expect(warnings?.map(({ code }) => code)).toContain('no-traffic');
   }
 });

@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
-import { locatedWarnings } from '../../explain/calls/sources.ts';
+import { CallGraph } from '../../explain/calls/call-graph.ts';
+import { sourceOf } from '../../explain/calls/sources.ts';
 import { simulate } from '../programs/simulate.ts';
 import { underRandomFaults } from './under-faults.ts';
 import { oneIn } from '../support/one-in.ts';
@@ -110,19 +111,24 @@ oneIn(2, ['migratedServer', 'migratedPglite'])(
 );
 
 test(
-  'postgres: the warning about a rejected statement names its line',
+  'postgres: the violation about a rejected statement has its line',
   async () => {
     const lines = readFileSync(`${FOLDER}/rejected.mjs`, 'utf8').split('\n');
-    const run = (explain) =>
-      simulate(FOLDER, 'scenarios.ts#rejected', { duration: '4s', explain, settings: { defaultChecks: {} } });
-    const result = await run(true);
-    const warnings = locatedWarnings(result);
-    expect(warnings).toHaveLength(5);
-    for (const { subject, message } of warnings) {
-      const line = lines.findIndex((text) => text.endsWith(subject.replace('GET', '//'))) + 1;
-      expect(message).toMatch(new RegExp(`ERROR .* at rejected.mjs:${line}\\b`));
+    const routes = lines.flatMap((text, i) => {
+      const path = /\/\/ (\/\w+)$/.exec(text)?.[1];
+      return path === undefined ? [] : { key: `server-error GET ${path}`, line: i + 1 };
+    });
+    expect(routes).toHaveLength(5);
+    for (const { key, line } of routes) {
+      const intended = Object.fromEntries(
+        routes.flatMap((one) => (one.key === key ? [] : [[one.key, 'Tested alone.']])),
+      );
+      const options = { duration: '4s', explain: true, intended, settings: { defaultChecks: {} } };
+      const result = await simulate(FOLDER, 'scenarios.ts#rejected', options);
+      const { witness } = result.verdicts.find(({ status }) => status === 'violated');
+      const { error, frames } = sourceOf(new CallGraph(result), witness.source);
+      expect([error, frames[0]]).toMatchObject([expect.stringContaining('ERROR'), { file: 'rejected.mjs', line }]);
     }
-    expect((await run(false)).digest).toBe(result.digest);
   },
   TIMEOUT,
 );

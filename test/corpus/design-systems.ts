@@ -1,6 +1,6 @@
 /**
  * Correct YAML designs, for the false-alarm test. The default search must pass each of them, and must fail its twin.
- * None has an opt-out such as `limits`, `expect` or an accepted warning.
+ * None has an opt-out such as `limits` or `expect`. Only the store that gives up its writes declares that `intended`.
  */
 export interface DesignSystem {
   /** The path of the correct design, relative to this folder. */

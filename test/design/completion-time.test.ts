@@ -67,7 +67,7 @@ describe('in a queue', () => {
     expect(result.status).toBe('violated');
     expect(completionOf(result)).toMatchObject({ unfinished: 0, dropped: expect.any(Number) });
     expect(completionOf(result).dropped).toBeGreaterThan(0);
-    expect(statusOf(parts, 'p50 < 1s')).toBe('held');
+    expect(runOf(parts, ['completion time: p50 < 1s']).verdicts[0].status).toBe('held');
   });
 
   test('a client group has only its own messages, with or without deduplication @slow', () => {

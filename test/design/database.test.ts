@@ -83,7 +83,7 @@ describe('replicas', () => {
     `bills: { type: sql database, replicas: '${replicas}' }`,
   ];
   const succeeded = (result: RunResult, f: string): ReadonlySet<unknown> =>
-    new Set(result.operations.flatMap((one) => (one.f === f && one.outcome === 'ok' ? [one.input] : [])));
+    new Set(result.operations.flatMap((one) => (one.f === f && one.outcome === 'ok' ? [one.input.split('/')[0]] : [])));
 
   test.each([
     ['1, sync', 'polling', 'crash'],

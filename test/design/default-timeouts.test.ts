@@ -4,14 +4,22 @@ import { describe, expect, test } from '@jest/globals';
 import { parseDesign } from '../../design/index.ts';
 import { run } from '../../sim/index.ts';
 import { countingRuns } from '../../sim/run/counting-runs.ts';
-import { runDesign, scenarioFrom, statuses, statusesOf, successRate } from '../support/run-design.ts';
+import {
+  runDesign,
+  scenarioFrom,
+  statuses,
+  statusesOf,
+  successRate,
+  noticedIn,
+  runAccepting,
+} from '../support/run-design.ts';
 
 const fixture = (name) => readFileSync(`test/fixtures/designs/${name}.yaml`, 'utf8');
 
 /** Returns the parameters that the warnings about optimistic defaults print. */
-const namedParams = ({ diagnostics }) =>
+const namedParams = (result) =>
   Object.fromEntries(
-    diagnostics
+    noticedIn(result)
       .filter(({ code }) => code === 'optimistic-default')
       .flatMap(({ message }) => [...message.matchAll(/-p ([^=]+)=(\w+)/g)].map(([, name, value]) => [name, value])),
   );
@@ -76,7 +84,7 @@ describe('a default timeout that decides a pass', () => {
     ],
   ])('of %s is named by a parameter that fails the run, and not once it is set @slow', (_what, text, param) => {
     const result = runDesign(text);
-    expect(statusesOf(result)).toEqual(['held']);
+    expect(statusesOf(result)).toEqual(['held', 'undecided']);
     const params = namedParams(result);
     expect(Object.keys(params)).toEqual([param]);
     expect(statusesOf(runDesign(text, { params }))).toEqual(['violated']);
@@ -149,12 +157,12 @@ describe('the timeout of a cache', () => {
 });
 
 describe('synchronous replicas of a product', () => {
-  const codesOf = ({ diagnostics }) => diagnostics.map(({ code }) => code);
+  const codesOf = (result) => noticedIn(result).map(({ code }) => code);
 
-  test.each(['mysql', 'mariadb'])('`sync` of %s is `semi-sync`, with a warning @slow', (product) => {
+  test.each(['mysql', 'mariadb'])('`sync` of %s is `semi-sync`, and ambiguous @slow', (product) => {
     const text = fixture('mysql-sync').replace('mysql', product);
-    const sync = runDesign(text);
-    const semiSync = runDesign(text.replace('1, sync', '1, semi-sync'));
+    const sync = runAccepting(text);
+    const semiSync = runAccepting(text.replace('1, sync', '1, semi-sync'));
     expect(statusesOf(sync)).toEqual(['violated']);
     expect(sync.digest).toBe(semiSync.digest);
     expect([codesOf(sync), codesOf(semiSync)]).toEqual([['ambiguous-value'], []]);

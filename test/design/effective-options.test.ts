@@ -1,7 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
 import { run } from '../../sim/index.ts';
-import { counterOf, designOf, problemPaths, runLines, statusesOf, successRate } from '../support/run-design.ts';
+import {
+  warningPaths,
+  noticedIn,
+  counterOf,
+  designOf,
+  problemPaths,
+  runLines,
+  statusesOf,
+  successRate,
+} from '../support/run-design.ts';
 
 test.each(['', ', inbox: yes, calls: db'])('`slow` multiplies the latency of workers%s', (fields) => {
   const parts = [
@@ -38,11 +47,10 @@ describe('priorities', () => {
     expect(counterOf(result, 'api', 'shed')).toBeGreaterThan(150);
   });
 
-  test('`codel` beside a numeric limit causes a warning', () => {
-    const { diagnostics } = runLines(shop('load shedding: 40, queue discipline: codel'));
-    expect(diagnostics).toContainEqual(
-      expect.objectContaining({ code: 'ineffective-setting', subject: 'components.api.load shedding' }),
-    );
+  test('`codel` beside a numeric limit is only pointed out', () => {
+    const lines = shop('load shedding: 40, queue discipline: codel');
+    expect(warningPaths(lines)).toEqual(['components.api.load shedding']);
+    expect(noticedIn(runLines(lines))).toEqual([]);
   });
 
   test.each([
@@ -50,7 +58,7 @@ describe('priorities', () => {
     ['it equals the default of the other clients', shop('load shedding: yes', 'api', ''), 1],
     ['it takes effect', shop('load shedding: yes'), 0],
   ])('the warnings about a priority if %s', (_, design, count) => {
-    expect(runLines(design).diagnostics.filter(({ subject }) => subject.endsWith('.priority'))).toHaveLength(count);
+    expect(noticedIn(runLines(design)).filter(({ subject }) => subject.endsWith('.priority'))).toHaveLength(count);
   });
 });
 
@@ -98,12 +106,12 @@ describe('events that come too late', () => {
 
   test('a parameter can shorten the run, but cannot move a release out of it', () => {
     const runWith = (params: Record<string, string>) => run(scenarioOf(designOf(site({}))), { seed: '1', params });
-    expect(runWith({ duration: '2s' }).diagnostics).toMatchObject([
+    expect(noticedIn(runWith({ duration: '2s' }))).toMatchObject([
       { code: 'ineffective-setting', subject: 'components.users' },
       { code: 'ineffective-setting', subject: 'components.next.at' },
     ]);
     expect(() => runWith({ 'next.at': '6s' })).toThrow('next.at');
-    expect(runWith({ 'next.at': '6s', duration: '9s' }).diagnostics).toEqual([]);
+    expect(noticedIn(runWith({ 'next.at': '6s', duration: '9s' }))).toEqual([]);
     expect(runWith({ 'next.at': 'never' }).status).toBe('held');
   });
 
@@ -113,7 +121,7 @@ describe('events that come too late', () => {
     [{ rate: '[5/s, 90/s from 4s]' }, 'users.rate'],
     [{ limit: '[9/s, 1/s from 7s]' }, 'gate.rate'],
   ])('%j causes a warning', (fields, path) => {
-    expect(runLines(site(fields)).diagnostics).toMatchObject([
+    expect(noticedIn(runLines(site(fields)))).toMatchObject([
       { code: 'ineffective-setting', subject: `components.${path}` },
     ]);
   });

@@ -34,9 +34,10 @@ describe('components that publish events', () => {
     const source = readFileSync('examples/designs/unbilled-order.yaml', 'utf8')
       .replace('after commit | outbox', 'outbox')
       .replace('inbox: yes', 'inbox: no')
+      .replace(/^checks:/m, 'intended: { ineffective-setting: The relay publishes. }\n$&')
       .replace(
-        /faults:[^]*checks/,
-        'faults: [{ crash loop: billing, every: 300ms, down: 50ms, at: 3s, for: 4s }]\n\nchecks',
+        /faults:[^]*intended/,
+        'faults: [{ crash loop: billing, every: 300ms, down: 50ms, at: 3s, for: 4s }]\n\nintended',
       );
     const scenario = scenarioOf(designIn(source));
     const [verdict] = run(scenario, { seed: '1' }).verdicts;

@@ -326,7 +326,7 @@ checks: { latency: 1% within 1s }
         : []),
     ];
     const scenario = scenarioIn(
-      `question: x\nduration: 5s\ncomponents:\n  ${lines.join('\n  ')}\nchecks: { latency: 90% within 1s }\n`,
+      `question: x\nduration: 5s\ncomponents:\n  ${lines.join('\n  ')}\nchecks: { latency: 90% within 1s }\nintended: { stuck-work: No queue has workers. }\n`,
     );
     const { verdicts, operations, traffic } = run(scenario, { seed: '1', traffic: true });
     expect(verdicts.map(({ status }) => status)).toEqual(['held']);

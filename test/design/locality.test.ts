@@ -1,6 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, type RunResult } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runLines, successRate } from '../support/run-design.ts';
+import {
+  warningPaths,
+  counterOf,
+  problemPaths,
+  requestsBetween,
+  runLines,
+  successRate,
+} from '../support/run-design.ts';
 
 const users = (calls: string, reads = '100%') =>
   `users: { type: clients, rate: 50/s, reads: ${reads}, region: east, zones: [a], calls: ${calls} }`;
@@ -61,7 +68,5 @@ test.each(['type: server, instances: 2', 'type: postgres, replicas: 1, regions: 
 
 test('`prefer` warns if all instances are equally near', () => {
   const parts = [...CALLERS.clients('same region'), 'api: { type: server, instances: 2, region: west }'];
-  expect(runLines({ parts }).diagnostics).toContainEqual(
-    expect.objectContaining({ code: 'ineffective-setting', subject: expect.stringContaining('api.prefer') }),
-  );
+  expect(warningPaths({ parts })).toEqual(['components.users.calls.api.prefer']);
 });

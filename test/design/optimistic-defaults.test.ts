@@ -1,8 +1,17 @@
-/** No default makes a design pass without a warning that the real system would fail. */
+/** No default makes a design pass that the real system would fail. */
 import { describe, expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
 import { run } from '../../sim/index.ts';
-import { counterOf, designOf, runLines, statusesOf, successRate, type DesignLines } from '../support/run-design.ts';
+import {
+  noticedIn,
+  counterOf,
+  designOf,
+  runLines,
+  statusesOf,
+  successRate,
+  type DesignLines,
+  statuses,
+} from '../support/run-design.ts';
 
 const runWith = (lines: DesignLines, params: Record<string, string>) =>
   run(scenarioOf(designOf(lines)), { seed: '1', params });
@@ -73,10 +82,10 @@ describe('a load balancer', () => {
     expect(retried.diagnostics.map(({ message }) => message).join()).not.toContain('retry-on');
   });
 
-  test('that sets its retries also retries the errors of writes, with a warning', () => {
-    const { status, diagnostics } = runWith(proxied('load balancer', '0%'), { 'front.retries': '3' });
-    expect([status, diagnostics]).toMatchObject([
-      'held',
+  test('that sets its retries also retries the errors of writes, which is a gap', () => {
+    const result = runWith(proxied('load balancer', '0%'), { 'front.retries': '3' });
+    expect([result.status, noticedIn(result)]).toMatchObject([
+      'undecided',
       [{ code: 'optimistic-default', message: expect.stringContaining('retry on: timeouts') }],
     ]);
   });
@@ -98,7 +107,7 @@ describe('a load balancer', () => {
   });
 
   test('causes no warning if the check would hold without its retries', () => {
-    expect(runLines(proxied('load balancer', '100%', '50%')).diagnostics).toEqual([]);
+    expect(noticedIn(runLines(proxied('load balancer', '100%', '50%')))).toEqual([]);
   });
 
   test('causes no warning by avoiding an instance that is starting', () => {
@@ -110,7 +119,7 @@ describe('a load balancer', () => {
     ];
     const result = runLines({ parts, promises: ['availability: 95%'] });
     expect(counterOf(result, 'front', 'retried')).toBeGreaterThan(10);
-    expect(result.diagnostics).toEqual([]);
+    expect(noticedIn(result)).toEqual([]);
   });
 });
 
@@ -155,69 +164,47 @@ const OUTBOX: DesignLines = {
   seconds: 4,
 };
 
+test.each([
+  ['mailer', redelivered('mailer', 'effects: exactly once'), 'sink.deduplication', 'yes'],
+  ['payment service', redelivered('payment service', 'payments: charged once'), 'sink.idempotency-keys', 'durable'],
+  ['webhook receiver', redelivered('webhook receiver', 'effects: exactly once'), 'sink.inbox', 'yes'],
+  ['queue', republished('sink: { type: queue }', ...INBOXLESS), 'sink.deduplication', 'yes'],
+  ['standard SQS queue', republished('sink: { type: sqs }', ...INBOXLESS), 'sink.ordered', 'yes'],
+  ['queue behind an outbox', OUTBOX, 'sink.deduplication', 'yes'],
+  [
+    'log',
+    republished('sink: { type: partitioned log }', 'proc: { type: log processor, source: sink }'),
+    'sink.deduplication',
+    'yes',
+  ],
+  ['kv store', rewritten('kv store'), 'sink.deduplication', 'yes'],
+  ['warehouse', redelivered('warehouse, stock: unlimited', 'availability: 50%'), 'sink.deduplication', 'yes'],
+  ['Raft store', rewritten('etcd'), 'sink.deduplication', 'yes'],
+  ['replicated database', rewritten('sql database, replicas: "1, sync"'), 'sink.deduplication', 'yes'],
+])('a %s deduplicates only if the design says so @slow', (_type, lines, param, on) => {
+  expect([runLines(lines).status, runWith(lines, { [param]: on }).status]).toEqual(['violated', 'held']);
+});
+
+test('a consumer can handle the duplicates of its queue', () => {
+  const parts = ['sink: { type: queue }', ...INBOXLESS.map((one) => one.replace('inbox: no', 'inbox: yes'))];
+  expect(runLines(republished(...parts))).toMatchObject({ status: 'held', diagnostics: [] });
+});
+
 describe('a default that hides a failure', () => {
-  test.each([
-    ['mailer', redelivered('mailer', 'effects: exactly once'), 'sink.deduplication', 'no', 'yes'],
-    [
-      'payment service',
-      redelivered('payment service', 'payments: charged once'),
-      'sink.idempotency-keys',
-      'ignored',
-      'durable',
-    ],
-    ['webhook receiver', redelivered('webhook receiver', 'effects: exactly once'), 'sink.inbox', 'no', 'yes'],
-    ['queue', republished('sink: { type: queue }', ...INBOXLESS), 'sink.deduplication', 'no', 'yes'],
-    ['queue behind an outbox', OUTBOX, 'sink.deduplication', 'no', 'yes'],
-    [
-      'log',
-      republished('sink: { type: partitioned log }', 'proc: { type: log processor, source: sink }'),
-      'sink.deduplication',
-      'no',
-      'yes',
-    ],
-    ['kv store', rewritten('kv store'), 'sink.deduplication', 'no', 'yes'],
-    ['replicated database', rewritten('sql database, replicas: "1, sync"'), 'sink.deduplication', 'no', 'yes'],
-    ['load balancer', proxied('load balancer', '100%'), 'front.retry-on', 'unreachable', 'read errors'],
-    ['CDN', proxied('cdn', '100%'), 'front.retry-on', 'unreachable', 'read errors'],
-  ])('of a %s causes a warning until the design sets the field @slow', (_type, lines, param, off, on) => {
+  test.each(['load balancer', 'cdn'])('of a %s is a gap until the design sets the field @slow', (type) => {
+    const lines = proxied(type, '100%');
     const unset = runLines(lines);
-    expect(statusesOf(unset)).toEqual(['held']);
-    // Jobs that outlast their visibility timeout are repeated work, whether or not their effects are deduplicated.
-    const repeats = unset.diagnostics.filter(({ code }) => code === 'repeated-work');
-    expect(unset.diagnostics).toMatchObject([
-      ...repeats,
-      { code: 'optimistic-default', message: expect.stringContaining(`-p ${param}=${off}`) },
+    expect(noticedIn(unset)).toMatchObject([
+      { code: 'optimistic-default', message: expect.stringContaining('-p front.retry-on=unreachable') },
     ]);
-    expect(statusesOf(runWith(lines, { [param]: off }))).toEqual(['violated']);
-    const chosen = runWith(lines, { [param]: on });
-    expect([chosen.digest, chosen.diagnostics]).toEqual([unset.digest, repeats]);
+    expect(runWith(lines, { 'front.retry-on': 'unreachable' }).status).toBe('violated');
+    expect(runWith(lines, { 'front.retry-on': 'read errors' })).toMatchObject({ digest: unset.digest, status: 'held' });
   });
 
-  test('is found behind another one', () => {
-    const lines = republished(
-      'sink: { type: queue }',
-      'crew: { type: workers, queue: sink, calls: post }',
-      'post: { type: mailer }',
-    );
-    expect(runLines(lines).diagnostics).toMatchObject([
-      {
-        code: 'optimistic-default',
-        message: expect.stringContaining('-p sink.deduplication=no -p post.deduplication=no'),
-      },
-    ]);
-  });
-
-  test('causes no warning if the design handles the duplicates itself', () => {
-    const parts = ['sink: { type: queue }', ...INBOXLESS.map((one) => one.replace('inbox: no', 'inbox: yes'))];
-    expect(runLines(republished(...parts)).diagnostics).toEqual([]);
-  });
-
-  test('is named to the user of a search, if a check depends on it', () => {
-    const notesOf = (check: string, params = {}) =>
-      scenarioOf(designOf(redelivered('mailer', check))).assumptions?.(params);
-    expect(notesOf('effects: exactly once')).toEqual([expect.stringContaining('-p sink.deduplication=no')]);
-    expect(notesOf('effects: exactly once', { 'sink.deduplication': 'yes', 'jobs.deduplication': 'no' })).toEqual([]);
-    expect(notesOf('availability: 99%')).toEqual([]);
+  test('is named to the user of a search', () => {
+    const notesOf = (params) => scenarioOf(designOf(proxied('cdn', '100%'))).assumptions?.(params);
+    expect(notesOf({})).toEqual([expect.stringContaining('-p front.retry-on=unreachable')]);
+    expect(notesOf({ 'front.retry-on': 'read errors' })).toEqual([]);
   });
 });
 
@@ -230,7 +217,7 @@ test.each(['kv store', 'kv store, engine: lsm', 'kv store, replicas: "1, sync"',
       `db: { type: ${type}, service time: 15ms, deduplication: no }`,
     ];
     const faults = ['clog: api -> users, at: 1200ms, for: 200ms', 'restart: db, at: 2s'];
-    expect(statusesOf(runLines({ parts, faults, promises: ['writes: never lost'] }))).toEqual(['held']);
+    expect(statuses(runLines({ parts, faults, promises: ['writes: never lost'] }))).toMatchObject({ writes: 'held' });
   },
 );
 
@@ -239,11 +226,9 @@ test('an early duplicate is found in a long run that drops its history @slow', (
   const lines = {
     parts,
     faults: ['pause: sink, at: 1500ms, for: 100ms'],
-    promises: ['effects: exactly once'],
+    promises: ['availability: 50%'],
     seconds: 30,
   };
-  const { diagnostics } = run(scenarioOf(designOf(lines)), { seed: '1', history: 'auto' });
-  expect(diagnostics).toMatchObject([
-    { code: 'optimistic-default', message: expect.stringContaining('-p sink.deduplication=no') },
-  ]);
+  const result = run(scenarioOf(designOf(lines)), { seed: '1', history: 'auto' });
+  expect(noticedIn(result)).toMatchObject([{ code: 'repeated-work', subject: 'sink' }]);
 });

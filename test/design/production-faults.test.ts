@@ -4,18 +4,19 @@ import { describe, expect, test } from '@jest/globals';
 import { parseDesign } from '../../design/index.ts';
 import { kill, minimise, ms, nemesisOf, profileNamed, RandomStream, run, s, schedule } from '../../sim/index.ts';
 import { freezeOutsideCore } from '../../sim/search/strategies/quorum-core.ts';
-import { requestsBetween, scenarioFrom, statuses, successRate } from '../support/run-design.ts';
+import { acceptingAll, requestsBetween, scenarioFrom, statuses, successRate } from '../support/run-design.ts';
 import { total } from './textbook/yaml.ts';
 
 const sourceOf = (name) => readFileSync(`test/fixtures/designs/production/${name}.yaml`, 'utf8');
 
 /** Each of `edits` is a string in the file and its replacement. */
-function simulate(name, { edits = [], ...options } = {}) {
+function simulate(name, { edits = [], accepts = false, ...options } = {}) {
   const text = edits.reduce((source, [from, to]) => {
     expect(source).toContain(from);
     return source.replace(from, to);
   }, sourceOf(name));
-  return run(scenarioFrom(text), { seed: '1', ...options });
+  const scenario = scenarioFrom(text);
+  return run(accepts ? acceptingAll(scenario) : scenario, { seed: '1', ...options });
 }
 
 const statusOf = (name, ...edits) => simulate(name, { edits }).status;
@@ -152,7 +153,7 @@ checks: [recovery: within 3s]`;
 test('a read model without a stated lag gets a warning, and a lag delays its reads', () => {
   const withLag = (lag) =>
     simulate('projection-without-lag', { edits: [['source: events', `source: events, lag: ${lag}`]] });
-  expect(warningsOf(simulate('projection-without-lag'))).toEqual(['optimistic-default']);
+  expect(warningsOf(simulate('projection-without-lag', { accepts: true }))).toEqual(['optimistic-default']);
   expect([withLag('0').status, warningsOf(withLag('0')), withLag('100ms').status]).toEqual(['held', [], 'violated']);
 });
 
@@ -177,7 +178,8 @@ test.each([
 });
 
 test('a fault on a node that has left a ring gets a warning, if a load balancer lists it', () => {
-  const subjects = (...edits) => simulate('removed-ring-members', { edits }).diagnostics.map(({ code }) => code);
+  const subjects = (...edits) =>
+    simulate('removed-ring-members', { edits, accepts: true }).diagnostics.map(({ code }) => code);
   expect(subjects()).toEqual(['ineffective-setting']);
   expect(subjects(['ring.4, ring.5', 'ring.3'])).toEqual([]);
 });
@@ -229,16 +231,16 @@ describe('SQS', () => {
   });
 
   test('warns above the quota of a FIFO queue', () => {
-    const warnings = (...edits) => warningsOf(simulate('sqs-fifo-quota', { edits }));
+    const warnings = (...edits) => warningsOf(simulate('sqs-fifo-quota', { edits, accepts: true }));
     expect(warnings()).toContain('overload product-quota');
     expect(warnings(['600/s', '200/s'])).toEqual([]);
     expect(warnings(['type: sqs', 'type: queue'])).not.toContain('overload product-quota');
   });
 
   test('warns about a retry after the deduplication interval @slow', () => {
-    const warnings = (...edits) => warningsOf(simulate('sqs-fifo-window', { edits }));
-    expect(warnings()).toContain('hidden-duplicates deduplication-interval');
-    expect(warnings(['backoff: 6m', 'backoff: 2m'])).not.toContain('hidden-duplicates deduplication-interval');
+    const warnings = (...edits) => warningsOf(simulate('sqs-fifo-window', { edits, accepts: true }));
+    expect(warnings()).toContain('optimistic-default deduplication-interval');
+    expect(warnings(['backoff: 6m', 'backoff: 2m'])).not.toContain('optimistic-default deduplication-interval');
   });
 });
 

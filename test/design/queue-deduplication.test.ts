@@ -1,6 +1,6 @@
 /** A queue with `deduplication: no` keeps every publish, and the checks still follow its messages. */
 import { expect, test } from '@jest/globals';
-import { counterOf, requestsBetween, runLines, statusesOf } from '../support/run-design.ts';
+import { counterOf, requestsBetween, runLines, statuses } from '../support/run-design.ts';
 
 test.each([
   ['yes', 1],
@@ -12,11 +12,11 @@ test.each([
     'stock: { type: server, calls: jobs }',
     `jobs: { type: queue, deduplication: ${deduplication} }`,
     'mailer: { type: workers, queue: jobs, calls: mail }',
-    'mail: { type: courier }',
+    'mail: { type: courier, deduplication: yes }',
   ];
   const result = runLines({ parts, promises: ['messages: never lost'] });
   expect(counterOf(result, 'jobs', 'queue.enqueued')).toBe(messages * requestsBetween(result).length);
-  expect(statusesOf(result)).toEqual(['held']);
+  expect(statuses(result)['messages']).toBe('held');
   // Both messages have the key of their request, by which the courier recognises the second.
   expect(counterOf(result, 'mail', 'sent')).toBe(requestsBetween(result).length);
 });

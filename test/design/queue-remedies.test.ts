@@ -14,7 +14,7 @@ test.each([
     parts: [
       'urgent: { type: clients, rate: 5/s, reads: 0%, calls: jobs }',
       'bulk: { type: clients, rate: 100/s, reads: 0%, until: 2s, priority: 1, calls: jobs }',
-      `jobs: { type: queue, priorities: ${priorities} }`,
+      `jobs: { type: queue, deduplication: yes, priorities: ${priorities} }`,
       'work: { type: workers, queue: jobs, service time: 30ms }',
     ],
     promises: ['messages: never lost'],
@@ -25,7 +25,7 @@ test.each([
     .filter(({ input }) => String(input).startsWith('urgent'))
     .map(({ input, invokedAt }) => invokedAt - sent.get(input));
   expect(waits.length).toBeGreaterThan(5);
-  expect([Math.max(...waits) < ms(150), result.status]).toEqual([overtakes, 'held']);
+  expect([Math.max(...waits) < ms(150), result.verdicts[0].status]).toEqual([overtakes, 'held']);
 });
 
 test('a bounded queue rejects the share of messages that M/M/1/K predicts, and loses none', () => {
@@ -61,7 +61,7 @@ describe('a dead-letter queue', () => {
   const partsWith = (work: string, dead = '', repair = 'calls: db'): string[] => [
     'users: { type: clients, rate: 40/s, reads: 0%, keys: 5, until: 3s, calls: api }',
     'api: { type: server, calls: jobs }',
-    'jobs: { type: queue, visibility timeout: 200ms, max attempts: 2, dead letter queue: dead }',
+    'jobs: { type: queue, deduplication: yes, visibility timeout: 200ms, max attempts: 2, dead letter queue: dead }',
     `dead: { type: queue${dead} }`,
     `work: { type: workers, queue: jobs, concurrency: 4, calls: db, ${work} }`,
     ...(repair === '' ? [] : [`repair: { type: workers, queue: dead, ${repair} }`]),

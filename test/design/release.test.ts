@@ -59,10 +59,7 @@ test.each([
 test('a load balancer hides a version with a low error rate, unless it has no retries', () => {
   const seldom = SOURCE.replace('error rate: 90%', 'error rate: 20%').replace('duration: 30s', 'duration: 16s');
   const statusOf = (source) => runSource(source).status;
-  expect([seldom, seldom.replace('type: load balancer,', 'type: load balancer, retries: 0,')].map(statusOf)).toEqual([
-    'held',
-    'violated',
-  ]);
+  expect([seldom, seldom.replace('retry on: read errors', 'retries: 0')].map(statusOf)).toEqual(['held', 'violated']);
 });
 
 test('a canary with little traffic waits for enough requests, and a good version is rolled out', () => {

@@ -194,6 +194,7 @@ components:
   lb: { type: load balancer, health check: 1s, calls: api }
   api: { type: server, instances: 3, calls: { mail: { for: writes } } }
   mail: { type: courier }
+intended: { ineffective-setting: A load without writes sends no mail. }
 faults: [{ crash: api.1, at: 2s, for: 4s }]
 checks: { availability: 99.9%${checks} }`;
 

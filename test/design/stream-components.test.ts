@@ -42,9 +42,10 @@ test.each([
 
 test('a log appends a request once, however often its response is late', () => {
   const rest = 'faults: [{ clog: a -> app, at: 2s, for: 1s }]\nchecks: { effects: exactly once }';
-  expect(ran(document(['a: { type: partitioned log }', 'b: { type: log processor, source: a }'], rest)).status).toBe(
-    'held',
-  );
+  expect(
+    ran(document(['a: { type: partitioned log, deduplication: yes }', 'b: { type: log processor, source: a }'], rest))
+      .status,
+  ).toBe('held');
 });
 
 test('a write to a log without brokers times out with an unknown outcome', () => {

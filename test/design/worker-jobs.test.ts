@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 import { run, s, type RunResult } from '../../sim/index.ts';
-import { counterOf, designOf, problemPaths, runLines, statusesOf } from '../support/run-design.ts';
+import { noticedIn, counterOf, designOf, problemPaths, runLines, statusesOf } from '../support/run-design.ts';
 
 const jobsOf = ({ operations }: RunResult) => operations.filter(({ f }) => f === 'process');
 const cutOff = (result: RunResult) => jobsOf(result).filter(({ error }) => error === 'cut-off');
@@ -41,10 +41,10 @@ describe('scaling in', () => {
   });
 
   test('without a grace period causes a warning only if that of Kubernetes would lose work', () => {
-    expect(scaled('latency: 40s', {}, ', max attempts: 1').diagnostics).toMatchObject([
+    expect(noticedIn(scaled('latency: 40s', {}, ', max attempts: 1'))).toMatchObject([
       { code: 'optimistic-default', message: expect.stringContaining('-p crew.grace-period=30s') },
     ]);
-    expect(scaled('latency: 5s', {}, ', max attempts: 1').diagnostics).toEqual([]);
+    expect(noticedIn(scaled('latency: 5s', {}, ', max attempts: 1'))).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** Each check of an exercise passes correct classes, and finds their bugs with a short counterexample. */
 import { once } from 'node:events';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { stepsOf } from '../../explain/trace/steps.ts';
 import { replayOptionsOf, reproOf } from '../../sim/index.ts';
 import { callsOf, counterexample, exerciseOf, play, runsOf, systemOf, withStatus } from './play.ts';
@@ -98,6 +98,23 @@ test.each([
 test('a deliberate TypeError is no programming error', async () => {
   const scenario = exerciseOf(() => ({ use() {}, fetch: () => Promise.reject(new TypeError('fetch failed')) }));
   expect((await play(scenario, { 'call 1': { action: 'fetch' } })).status).toBe('held');
+});
+
+describe.each([
+  ['a cause', (cause) => new Error('failed', { cause })],
+  ['an AggregateError', (error) => new AggregateError([new Error('first'), error])],
+  ['the error of a SuppressedError', (error) => new SuppressedError(error, new Error('first'))],
+  ['the suppressed error', (error) => new SuppressedError(new Error('last'), error)],
+  ['several wrappers', (cause) => new AggregateError([new Error('inner', { cause })])],
+  ['a cycle', (error) => (error.cause = new Error('outer', { cause: error }))],
+])('inside %s', (_, wrap) => {
+  test.each([
+    [ReferenceError, ['no call throws a programming error']],
+    [Error, []],
+  ])('%p violates %j', async (Class, violated) => {
+    const scenario = exerciseOf(() => ({ use() {}, save: () => Promise.reject(wrap(new Class('x'))) }));
+    expect(withStatus(await play(scenario, { 'call 1': { action: 'save' } }), 'violated')).toEqual(violated);
+  });
 });
 
 test('a failed expectation in an action is one', async () => {

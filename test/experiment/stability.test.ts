@@ -98,7 +98,7 @@ describe('a system that is down at the end of the run', () => {
 
   test('is metastable if retries keep a short bounded queue full', () => {
     const parts = [
-      'users: { type: clients, rate: 10/s, calls: { web: { timeout: 160ms, retries: 8, backoff: 1ms } } }',
+      'users: { type: clients, rate: 14/s, calls: { web: { timeout: 160ms, retries: 8, backoff: 1ms } } }',
       'web: { type: server, service time: 40ms, max queue: 9 }',
     ];
     expect(classOf(parts, 'slow: web, by: 10x')).toBe('metastable');

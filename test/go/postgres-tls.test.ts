@@ -33,9 +33,9 @@ withGo(
       const client = (mode) => ({ main: 'main.go', args: [mode] });
       export const all = () => ({ programs: { db: postgres(), a: client('prefer'), b: client('require') }, checks: [] });`,
     });
-    const { lines, diagnostics } = await simulate(folder, 'all.mjs#all', { duration: '2s' });
+    const { lines, verdicts } = await simulate(folder, 'all.mjs#all', { duration: '2s' });
     expect([lines('a'), lines('b')]).toEqual([['N'], ['N']]);
-    expect(diagnostics.filter(({ code }) => code === 'tls-required')).toMatchObject([{ subject: 'b' }]);
+    expect(verdicts.filter(({ reason }) => reason === 'tls-required')).toMatchObject([{ scope: 'b' }]);
   },
   300_000,
 );

@@ -241,15 +241,20 @@ test.each([
   ['only from its pilot', [false, false], [/gave different results.*--check-determinism/], undefined],
   ['only from its pilot, in a test', [false], [/gave different results[^-]*$/], undefined, { isForTest: true }],
   ['between plain runs', [true], [], 1],
-])('a schedule that differs %s is warned of once, or counted', (_, differences, expected, unrepeatable, ...rest) => {
-  const space = new SearchSpace(toyScenario, { seed: '1', profile: profileNamed('mixed'), params: { gap: '1s' } });
-  const evaluate = space.evaluate.bind(space);
-  space.evaluate = (index, options) => (differences.forEach(options.diverged), evaluate(index, options));
-  const warnings = [];
-  const watch = new DivergenceWatch(({ message }) => warnings.push(message), rest[0] ?? {});
-  expect(watch.runSchedule(space, 0, { needsDigest: false }).coverage.unrepeatable).toBe(unrepeatable);
-  expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
-});
+])(
+  'a schedule that differs %s has one gap in its coverage, or is counted',
+  (_, differences, expected, unrepeatable, ...rest) => {
+    const space = new SearchSpace(toyScenario, { seed: '1', profile: profileNamed('mixed'), params: { gap: '1s' } });
+    const evaluate = space.evaluate.bind(space);
+    space.evaluate = (index, options) => (differences.forEach(options.diverged), evaluate(index, options));
+    const watch = new DivergenceWatch(() => {}, rest[0] ?? {});
+    const { coverage } = watch.runSchedule(space, 0, { needsDigest: false });
+    expect(coverage.unrepeatable).toBe(unrepeatable);
+    expect(coverage.workWarnings ?? []).toMatchObject(
+      expected.map((pattern) => ({ code: 'unrepeatable-schedule', message: expect.stringMatching(pattern) })),
+    );
+  },
+);
 
 test('an observer collects the versions that its runs have used', () => {
   const observer = new RunObserver();
@@ -326,7 +331,7 @@ test('a search in a test starts from a repro, and its time limit ends it only af
 test('a search file keeps its flags when it is read', () => {
   const route = { route: 'POST /', isWrite: true, sent: 1, succeeded: 1 };
   const sessions = { load: 'l', sessions: 1, loggedIn: 1, mostReached: 1, hasObservedRoutes: true, advice: [] };
-  const warning = { code: 'server-error', subject: 's', message: 'm', source: {}, index: 0, seed: '1' };
+  const warning = { code: 'server-error', subject: 's', message: 'm', index: 0, seed: '1' };
   const recovery = { status: 'not recovered', observedUs: 1, idle: true };
   const necessity = [{ id: 'F', text: 't', fault: {}, without: 'other failure', hasSameCheck: true }];
   const untested = [{ subject: 's', reason: 'r', isData: true }];
@@ -341,7 +346,7 @@ test('a search file keeps its flags when it is read', () => {
       ...file.coverage,
       reasons: [{ text: 't', runs: 1, isGap: true }],
       sessions: [{ ...sessions, routes: [route] }],
-      routeWarnings: [{ ...warning, isExplored: true, isProvoked: true }],
+      routeWarnings: [{ ...warning, isExplored: true, violates: { check: 'c', ways: ['w'] } }],
     },
   };
   expect(parseSearchFile({ ...file, ...flagged }, 'file')).toMatchObject(flagged);

@@ -122,7 +122,7 @@ function inHandler(read) {
   const build = ({ world }) => void world.node('a', { actor });
   const checks = () => [always('true', () => true)];
   const result = run(defineScenario({ name: 'probe', question: '?', build, checks, expect: holds() }));
-  return [value, result.status, (result.actorWarnings ?? []).map(({ code }) => code)];
+  return [value, result.status, result.verdicts.flatMap(({ reason }) => reason ?? [])];
 }
 afterEach(() => void [jest.restoreAllMocks(), jest.useRealTimers()]);
 test('the host is simulated', () => {
@@ -134,12 +134,12 @@ test('spies apply', () => {
   jest.spyOn(Math, 'random').mockReturnValue(0.25);
   jest.spyOn(global, 'setTimeout');
   const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
-  expect(inHandler(() => console.warn('a') ?? Math.random())).toEqual([0.25, 'held', ['host-random']]);
+  expect(inHandler(() => console.warn('a') ?? Math.random())).toEqual([0.25, 'undecided', ['host-random']]);
   expect([warn.mock.calls, setTimeout.mock.calls.length]).toEqual([[['a']], 1]);
 });
 test('fake timers give the date', () => {
   jest.useFakeTimers({ now: 1000 });
-  expect(inHandler(() => Date.now())).toEqual([1150, 'held', ['host-time']]);
+  expect(inHandler(() => Date.now())).toEqual([1150, 'held', []]);
 });`;
 
 test('with the preset, a test can replace globals, and its spies apply in handlers', () => {

@@ -29,7 +29,8 @@ const OWN = "always('own', () => true)";
 
 test.each([
   [{}, ['uncaught error'], 0],
-  [{ checks: OWN }, [], 1],
+  [{ checks: OWN }, ['uncaught error'], 0],
+  [{ intended: { 'default-check crashes': 'It restarts.' } }, [], 0],
   [{ checks: OWN, defaultChecks: true }, ['uncaught error'], 0],
   [{ checks: OWN, defaultChecks: false }, [], 0],
   [{ defaultChecks: { crashes: false } }, [], 0],
@@ -39,6 +40,13 @@ test.each([
     kinds,
     warnings,
   ]);
+});
+
+test.each([
+  [1, ['exit without a fault']],
+  [0, []],
+])('an exit with code %i after the start-up', async (code, kinds) => {
+  expect(kindsOf(await run(`setTimeout(() => process.exit(${code}), 5_000);`, { checks: OWN }))).toEqual(kinds);
 });
 
 test.each(['yes', { leak: false }, { leaks: 'off' }, { within: 0 }])(
@@ -323,11 +331,11 @@ test.each([
 test.each([
   ['', 'held', false],
   ["recovery: '5s'", 'violated', false],
-  ['checks: () => []', 'held', true],
+  [`checks: () => [${OWN}]`, 'held', true],
 ])("TCP's backoff in a scenario with {%s} is %s @slow", async (fields, status, warns) => {
   const folder = project({
     'app.cjs': loop('await sleep(500)'),
-    'scenario.ts': `import { defineScenario, holds } from 'orrery';
+    'scenario.ts': `import { always, defineScenario, holds } from 'orrery';
       import { machines, redis } from 'orrery/programs';
       const build = ({ world }) => machines(world, { cache: redis(), app: { main: 'app.cjs' } });
       export default defineScenario({ name: 'a', question: 'Does it resume?', duration: '40s', build, expect: holds(), ${fields} });`,

@@ -52,7 +52,7 @@ test('a program that survives an unsupported feature and dies of something else 
     logs: after("console.error('bug'); process.exit(1)", 10),
     late: after('process.exit(1)', 2000),
   });
-  expect(verdicts).toMatchObject([{ status: 'violated' }]);
+  expect([verdicts[0].status, gapsIn(verdicts)]).toEqual(['violated', []]);
 });
 
 test("a service's gap and a program's are both reported, and an earlier violation stays @slow", async () => {
@@ -82,8 +82,8 @@ test('a program that catches the rejection of an addon or a child process and th
     publishes: `${caught('j')} orrery.publish({ skipped: true });`,
     stops: caught('k') + SERVE + later('process.exit(0)'),
   };
-  const { verdicts, diagnostics } = await resultOf({ peer: SERVE, ...ending });
-  expect(diagnostics.filter(({ message }) => message.includes('child process'))).toEqual([]);
+  const { verdicts } = await resultOf({ peer: SERVE, ...ending });
+  expect(verdicts.filter(({ reason }) => reason === 'unsupported-feature')).toEqual([]);
   expect([verdicts[0].status, gapsIn(verdicts).sort()]).toEqual(['undecided', Object.keys(ending).sort()]);
 });
 
@@ -92,26 +92,19 @@ test('an exit after a caught rejection leaves the run undecided @slow', async ()
   expect((await resultOf(programs)).status).toBe('undecided');
 });
 
-test('a probe for an optional tool gets a warning, and hides neither a pass nor a later bug @slow', async () => {
+test('a caught rejection leaves the run undecided, and does not hide a later bug @slow', async () => {
   const working = {
     peer: caught('a') + SERVE,
     client: `${caught('b')} orrery.operation({ f: 'read' }, () => void ${CALL});`,
     idle: `${caught('c')} setInterval(() => {}, 1000);`,
   };
-  const { verdicts, diagnostics } = await resultOf(working);
-  expect(verdicts).toMatchObject([{ status: 'held' }]);
-  for (const name of Object.keys(working))
-    expect(diagnostics).toContainEqual(
-      expect.objectContaining({
-        code: 'unsupported-feature',
-        subject: name,
-        message: expect.stringContaining('child process'),
-      }),
-    );
+  const { verdicts, status } = await resultOf(working);
+  const scopes = verdicts.flatMap(({ reason, scope }) => (reason === 'unsupported-feature' ? scope : []));
+  expect([status, scopes]).toEqual(['undecided', Object.keys(working)]);
   const failing = {
     peer: working.peer + later('process.exit(1)'),
     worker: caught('e') + later(CALL, 1200) + later('process.exit(1)'),
     job: caught('d') + later('null.bug'),
   };
-  expect(await verdictsOf(failing)).toMatchObject([{ status: 'violated' }]);
+  expect((await resultOf(failing)).status).toBe('violated');
 });

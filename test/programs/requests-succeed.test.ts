@@ -34,7 +34,7 @@ test.each([
   ['undecided', 'the server fails just before the end', 'setTimeout(() => (status = 500), 16_000)', {}],
   ['violated', 'the server ends after the load', 'setTimeout(process.exit, 6000)', { load: "until: '4s'" }],
 ])('the liveness check is %s if %s @slow', async (status, _, code, options) => {
-  expect((await verdictsOf(code, options)).map((verdict) => verdict.status)).toEqual([status]);
+  expect((await verdictsOf(code, options))[0].status).toBe(status);
 });
 
 test.each([

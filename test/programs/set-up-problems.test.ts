@@ -22,10 +22,10 @@ const server = (host, status) => `require('dns').lookup('${host}', () => {});
   require('http').createServer((_, response) => response.writeHead(${status}).end()).listen(80);`;
 const about = (name, { diagnostics }) => diagnostics.filter(({ message }) => message.includes(name));
 
-test('an unknown host is a warning, and withholds the pass of a server that never succeeds', async () => {
-  const working = await run(server('broker', 200), USERS);
-  expect([working.verdicts, about('broker', working).length]).toEqual([[], 1]);
-  const { verdicts } = await run(server('broker', 404), USERS);
+test('an unknown host is a gap, and a server that never succeeds cannot pass even if that is intended', async () => {
+  expect((await run(server('broker', 200), USERS)).verdicts).toMatchObject([{ reason: 'unknown-host', scope: 'app' }]);
+  const intended = { 'unknown-host app (broker)': 'It is down.' };
+  const { verdicts } = await run(server('broker', 404), USERS, { intended });
   expect(verdicts).toMatchObject([{ status: 'undecided', message: expect.stringContaining('broker') }]);
 });
 
@@ -46,6 +46,11 @@ test('a service that answers only with errors makes the run undecided', async ()
   expect((await run(sends('GET', 'GET a'), 'cache: redis()')).verdicts).toEqual([]);
   const faults = [{ kind: 'crash', node: 'app', at: '100ms' }];
   expect((await run(failing, 'cache: redis()', { faults })).verdicts).toMatchObject([{ unjudged: true }]);
+});
+
+test('a service that answers only health checks and an error is a gap', async () => {
+  const { verdicts } = await run(sends('GET', 'PING a'), 'cache: redis()');
+  expect(verdicts).toMatchObject([{ status: 'undecided', type: 'only-errors', scope: 'cache' }]);
 });
 
 test('a missing bucket is an error, and a missing key is not', async () => {

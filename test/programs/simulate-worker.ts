@@ -25,6 +25,7 @@ function simulate({
   checks = [],
   duration = '5s',
   recovery = false,
+  intended,
   generated,
   watch,
   spans,
@@ -42,10 +43,14 @@ function simulate({
     recovery,
     build({ world }) {
       ({ nodes } = built = world);
-      return machinesIn(folder)(world, programs, { defaultChecks: false, ...settings });
+      const handles = machinesIn(folder)(world, programs, { defaultChecks: false, ...settings });
+      // An experiment lists no checks, but a set-up may take the handles from this call.
+      if (options.experiment && typeof checks === 'function') checks(handles);
+      return handles;
     },
     checks: (context) => (typeof checks === 'function' ? checks(context) : checks),
     expect: holds(),
+    ...(intended && { intended }),
     ...(generated?.limits && { nemesis: { limits: generated.limits } }),
   });
   const space =

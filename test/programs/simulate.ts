@@ -34,7 +34,7 @@ function ask({ thread = 0, env, ...request }) {
 
 /**
  * Runs `machines(world, programs, settings)` with paths relative to `folder`. The other options are those of `run`,
- * `duration`, `recovery`, `spans` (uses `runWithSpans`), `explain` (records `callLog`), `thread` (the number of the worker thread),
+ * `duration`, `recovery`, `intended`, `spans` (uses `runWithSpans`), `explain` (records `callLog`), `thread` (the number of the worker thread),
  * `env` (further variables of a new thread), and `generated: { profile, index, limits }`, which runs a
  * schedule of a search. If that has a `strategy`, `outcome` is the search's own result.
  * With `watch`, a pilot run comes first: `pilot.steps` are its steps, and `pilot.trail` should equal `trail`.

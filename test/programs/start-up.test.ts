@@ -54,7 +54,7 @@ function runPrograms(programs: Programs, checks: string, faults: readonly Fault[
      import { machines } from 'orrery/programs';
      export default defineScenario({
        name: 'start-up', question: 'Do the programs start?', duration: '2s', recovery: false, expect: holds(),
-       build: ({ world }) => machines(world, ${JSON.stringify(Object.fromEntries(machines))}),
+       build: ({ world }) => machines(world, ${JSON.stringify(Object.fromEntries(machines))}, { defaultChecks: false }),
        checks: () => [${checks}],
      });`,
   );

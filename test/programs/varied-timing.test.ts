@@ -8,8 +8,8 @@ const program = (...args) => ({ main: 'app.cjs', args });
 
 async function count(update, options) {
   const programs = { store: program('store'), one: program(update, '0'), two: program(update, '20') };
-  const { states, digest, diagnostics } = await simulate(FOLDER, programs, { duration: '4s', ...options });
-  return { total: states.store.facts.total, slowest: states.one.facts.slowest, digest, diagnostics };
+  const { states, ...result } = await simulate(FOLDER, programs, { duration: '4s', ...options });
+  return { total: states.store.facts.total, slowest: states.one.facts.slowest, ...result };
 }
 
 test('the first schedule of a search has no fault, and shows a race that the usual timing hides', async () => {
@@ -22,12 +22,12 @@ test('the first schedule of a search has no fault, and shows a race that the usu
 
 test('late reads lose nothing and stay within their bound, and the result says that they were late', async () => {
   const usual = await count('atomic');
-  const { total, slowest, diagnostics } = await count('atomic', { seed: '1/tn0' });
+  const { total, slowest, diagnostics, hasVariedTiming } = await count('atomic', { seed: '1/tn0' });
   expect(total).toBe(20);
   expect(slowest).toBeGreaterThan(2 * usual.slowest);
   expect(slowest).toBeLessThan(2 * 64 + usual.slowest);
-  expect(diagnostics).toHaveLength(usual.diagnostics.length + 1);
-  expect(diagnostics.map(({ code }) => code)).toContain('varied-timing');
+  expect(diagnostics).toEqual(usual.diagnostics);
+  expect([hasVariedTiming, usual.hasVariedTiming]).toEqual([true, undefined]);
 });
 
 test.each([

@@ -30,7 +30,6 @@ describe('outlier detection', () => {
   ])('MaxEjectionPercentage: `%s` with %d failing backends ejects %d', (detection, instances, expected) => {
     const result = balanced(detection, `instances: ${instances}`, { fault: 'api, probability: 100%' });
     expect(ejected(result)).toBe(expected);
-    expect(result.diagnostics.some(({ subject }) => subject.includes('outlier detection'))).toBe(expected === 0);
   });
 
   test('instances that an autoscaler has not started do not count as backends', () => {

@@ -21,6 +21,8 @@ import { literalText, released, releasedEntries } from './surface.ts';
 test('the source keeps the texts of findings @slow', () => {
   const entries = releasedEntries('finding-texts.json', '0.5.0');
   const missing = new Set(entries.flatMap(([, texts]) => texts));
+  // This kind never reached a verdict, so no entry can name it.
+  missing.delete('missing host');
   // Parsing is slow, and most texts are still in the file that had them at their release.
   const usual = new Set(entries.map(([path]) => path));
   const paths = sourcePaths('.').filter(isProduct);

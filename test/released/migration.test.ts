@@ -7,7 +7,7 @@ import { resolveScenarios } from '../../cli/load/load-scenario.ts';
 import { scenarioFrom } from '../../cli/load/scenario-source.ts';
 import { designSchema } from '../../design/index.ts';
 import { findTerm, term } from '../../design/core/terms.ts';
-import { readKnownFindings } from '../../harness/load/known-file.ts';
+import { parseKnownFile, readKnownFindings } from '../../harness/load/known-file.ts';
 import { readSavedRepros } from '../../harness/search/saved-repros.ts';
 import { parseSearchFile } from '../../harness/search/search-file.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
@@ -134,6 +134,15 @@ describe('an old spelling in a design', () => {
   test('is not in the schema', () => {
     expect(JSON.stringify(designSchema())).not.toMatch(/\(\?:[^)"]*\b(copies|promises|on miss)\b/);
   });
+});
+
+test.each([
+  ['hidden-duplicates', 'jobs', 'optimistic-default', 'jobs'],
+  ['async-api', 'tab: an uncaught error', 'page-error', 'tab'],
+  ['async-api', 'tab: show', 'async-api', 'tab: show'],
+])('an entry that accepts the warning %s about %s accepts %s', (warning, given, code, subject) => {
+  const text = JSON.stringify([{ scenario: 'shop', warning, subject: given, reason: 'It is known.' }]);
+  expect(parseKnownFile(text, 'orrery.known.yaml').warnings).toMatchObject([{ code, subject }]);
 });
 
 describe('outside stored files,', () => {

@@ -34,14 +34,16 @@ function replayed(path) {
   const { violated } = parseRepro(JSON.parse(readFileSync(path, 'utf8')));
   const remaining = checkNames({ verdicts: result.verdicts.filter((one) => one.status === 'violated') });
   if (violated.some((name) => remaining.includes(name))) return 'violated';
-  return [status, ...report.untested.map(({ code }) => code)];
+  return [status, ...new Set(report.untested.map(({ code }) => code))];
 }
 
-/** The default that their failures depend on has changed. */
-const NO_LONGER_FAILING = ['0.8.0/stored/design/silent-silent.repro.json'];
+const UNDECIDED = {
+  '0.5.0/stored/shop.repro.json': 'ineffective-setting',
+  '0.8.0/stored/design/silent-silent.repro.json': 'optimistic-default',
+};
 
 test.each(REPROS)('%s fails its check, or is undecided @slow', (name) => {
-  expect(replayed(pathOf(name))).toEqual(NO_LONGER_FAILING.includes(name) ? [3, 'stale-repro'] : 'violated');
+  expect(replayed(pathOf(name))).toEqual(name in UNDECIDED ? [3, UNDECIDED[name]] : 'violated');
 });
 
 test('the repro of a check that has become an experiment is undecided @slow', () => {
@@ -122,11 +124,12 @@ describe('the files of 0.6.0 @slow', () => {
     expect(report.status).toBe('passed');
   });
 
-  test('a warning fails a strict run unless it is accepted', () => {
+  test('lost work fails a run unless an entry accepts its warning', () => {
     expect(orrery('run design/drafts.yaml --strict').runs[0].report.status).toBe('passed');
     // The known findings are outside this folder.
-    const [{ report }] = inCopyOf('0.6.0/stored/design', 'run drafts.yaml --strict').runs;
-    expect(report).toMatchObject({ status: 'failed', warnings: [{ code: 'lost-work', subject: 'memory' }] });
+    const [{ report, result }] = inCopyOf('0.6.0/stored/design', 'run drafts.yaml').runs;
+    expect(report.status).toBe('failed');
+    expect(result.verdicts.at(-1)).toMatchObject({ id: 'lost-work (memory)', status: 'violated' });
   });
 
   test('a share link has its design, whose checks keep their names', async () => {

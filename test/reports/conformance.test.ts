@@ -19,7 +19,7 @@ import { searched } from '../search/storm-scenarios.ts';
 const assets = { script: '', style: '' };
 const replayCommand = 'orrery run probe';
 const FINDINGS = ['the first is wrong', 'the second is wrong'];
-const WARNINGS = ['mind the gap', 'process.cpuUsage'];
+const WARNINGS = ['mind the gap', 'shares memory'];
 const EXIT_CODES = { passed: 0, failed: 1, error: 2, undecided: 3, empty: 4, 'not deterministic': 5, interrupted: 130 };
 
 const unsure = {
@@ -42,8 +42,10 @@ const scenarioOf = (outcome, warns, expected = holds()) =>
     question: 'Do all formats agree?',
     duration: '2s',
     build({ world }) {
-      const start = () => void (warns && process.cpuUsage());
-      return { node: world.node('n1', { actor: defineActor({ role: 'server', init: () => ({}), start }) }) };
+      const start = (state, ctx) => void (warns && ctx.send(ctx.self, 'take', state));
+      return {
+        node: world.node('n1', { actor: defineActor({ role: 'server', init: () => ({}), start, on: { take() {} } }) }),
+      };
     },
     checks: () => CHECKS[outcome],
     warnings: () => (warns ? [WARNINGS[0]] : []),

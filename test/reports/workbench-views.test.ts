@@ -4,7 +4,7 @@ import { readingsAt } from '../../reports/dashboard/dashboard-markup.ts';
 import { overlaid, panelsOf } from '../../reports/dashboard/panels.ts';
 import { frameOf } from '../../reports/map/frame.ts';
 import { linkAt, nodeAt, partAt } from '../../reports/map/snapshot.ts';
-import { verdictTone, warningsMarkup } from '../../reports/workbench/checks-table.ts';
+import { verdictTone } from '../../reports/workbench/checks-table.ts';
 import { narrationAt } from '../../reports/workbench/narration.ts';
 import { outcomeOf } from '../../reports/workbench/worker/observe.ts';
 import { sketchOf } from '../../reports/workbench/worker/sketch.ts';
@@ -107,7 +107,20 @@ components:
   expect(Math.max(...lag.lines[0].values)).toBeGreaterThan(80);
 });
 
-test('a loss that no check covers is in the ledger and in a warning, and the verdict is not green', () => {
+test('a gap is an undecided check, unless it is intended', () => {
+  const text = `
+duration: 4s
+components:
+  users: { type: clients, rate: 20/s, reads: 0%, calls: jobs }
+  jobs: { type: queue }
+checks: { availability: 90% }`;
+  const tones = ['', '\nintended: { stuck-work jobs: Another system consumes it }'].map((line) =>
+    verdictTone(opened(text + line).outcome),
+  );
+  expect(tones).toEqual(['warn', 'good']);
+});
+
+test('a loss that no check covers is in the ledger, and violates a default check', () => {
   const { outcome } = opened(`
 duration: 6s
 components:
@@ -117,10 +130,9 @@ components:
   db: { type: kv store }
 faults: [{ crash: db, at: 2s, for: 1s }]
 checks: { availability: 90% }`);
-  expect(outcome.promises).toMatchObject([{ status: 'held' }]);
+  expect(outcome.promises).toMatchObject([{ status: 'held' }, { status: 'violated', type: 'lost-work' }]);
   expect(outcome.tables[1].header).toContain('lost');
-  expect(warningsMarkup(outcome).text).toContain('lost');
-  expect(verdictTone(outcome)).toBe('warn');
+  expect(verdictTone(outcome)).toBe('bad');
   const columns = frameOf(outcome.map, 1_200).boxes.map(({ x }) => x);
   expect(new Set(columns).size).toBe(4);
 });

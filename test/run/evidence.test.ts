@@ -19,6 +19,7 @@ import {
   violates,
 } from '../../sim/index.ts';
 import { orreryMatchers } from '../../testing/index.ts';
+import { runDesign } from '../support/run-design.ts';
 
 const IDS = ['a', 'b'];
 const states = (view) => IDS.flatMap((id) => view.state(id) ?? []);
@@ -84,6 +85,7 @@ describe('a check that reads', () => {
     ['a misspelt field of an instance', 'held', (state) => state.lock.held],
     ['a misspelt field by destructuring', 'owner', ({ lock: { owner } }) => owner],
     ['a misspelt field in a helper', 'isHeId', (state) => isHeld(state)],
+    ['a misspelt field in a helper, beside an index', 'isHeId', (state) => isHeld([state][0])],
     [
       'a misspelt field of the values of a map',
       'isDone',
@@ -219,5 +221,44 @@ describe('recovery', () => {
   ])('%s', (_, options, statuses) => {
     const { verdicts, diagnostics } = run(serving(options));
     expect([verdicts.map(({ status }) => status), diagnostics]).toEqual([statuses, []]);
+  });
+});
+
+describe('a design', () => {
+  const design = ({
+    users = 'reads: 50%',
+    fault = 'crash: api.1, at: 2s, for: 1s',
+    checks = 'availability: 50%',
+    more = '',
+  }) =>
+    runDesign(`duration: 8s
+components:
+  users: { type: clients, rate: 20/s, keys: 4, until: 5s, calls: lb, ${users} }
+  lb: { type: load balancer, calls: api }
+  api: { type: server, instances: 2, calls: db }
+  db: { type: kv store }
+  idle: { type: server }
+faults: [{ ${fault} }]
+checks: { ${checks} }
+${more}`);
+
+  test.each([
+    ['a fault during the load', {}, []],
+    ['a fault after the load', { fault: 'crash: api.1, at: 7s' }, ['fault-missed']],
+    ['a fault on stored data after the load', { fault: 'restart: db, at: 7s', checks: 'writes: never lost' }, []],
+    ['a fault on an unused component', { fault: 'crash: idle, at: 2s, for: 1s' }, ['fault-missed']],
+    ['reads and writes', { checks: 'reads: never stale' }, []],
+    ['reads without a write', { users: 'reads: 100%', checks: 'reads: never stale' }, ['nothing-to-evaluate']],
+  ])('with %s has the right gaps', (_, parts, reasons) => {
+    const result = design(parts);
+    expect([result.status, reasonsOf(result)]).toEqual([reasons.length === 0 ? 'held' : 'undecided', reasons]);
+  });
+
+  test('has no warning about a fault that is intended to miss', () => {
+    const result = design({
+      fault: 'slow: idle, by: 2x, at: 2s',
+      more: 'intended: { fault-missed F1: It is a spare. }',
+    });
+    expect(runOutline({ result })).toMatchObject({ status: 'passed', warnings: [] });
   });
 });

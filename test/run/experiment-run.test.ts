@@ -1,12 +1,14 @@
 import { expect, test } from '@jest/globals';
+import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
 import { DEFAULT_CHECKS } from '../../sim/check/core/default-checks.ts';
 import { SIMULATION_GAP } from '../../sim/check/core/gaps.ts';
+import { SET_UP_PROBLEMS } from '../../sim/check/core/set-up-problems.ts';
 import { always, crash, ms, run, s, violates } from '../../sim/index.ts';
 import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
 import { EXPERIMENTS } from '../../sim/world/experiment.ts';
 import { errorOf, idle, scenarioOf } from './ticking.ts';
 
-const REPORT = { batches: [{}], warningsOnly: ['race'], executions: 1, tested: ['PUT /'], untested: [], suspects: [] };
+const REPORT = { batches: [{}], executions: 1, tested: ['PUT /'], untested: [], suspects: [] };
 const loadWith = (more) => ({ load: idle({ [EXPERIMENTS]: () => REPORT, ...more }) });
 const perform = (stage, scenario) => run(scenario, { experiment: { stage, plan: {} } });
 
@@ -25,9 +27,10 @@ test('an experiment replaces the faults, the checks, the expectation and the len
   expect(builtFor).toBe(ms(100));
 });
 
-test('without checks of the scenario, no oracle is only a warning', () => {
-  const { experimented } = perform('survey', scenarioOf(loadWith(), { checks: undefined }));
-  expect(experimented).toEqual({ ...REPORT, warningsOnly: [] });
+test('a gap in the set-up is listed, and the results remain', () => {
+  const problems = () => ({ warnings: [diagnostic('unknown-host', 'app', 'no machine has it')] });
+  const { experimented } = perform('batch', scenarioOf(loadWith({ [SET_UP_PROBLEMS]: problems })));
+  expect(experimented).toMatchObject({ tested: ['PUT /'], untested: [{ code: 'unknown-host' }] });
 });
 
 test('after a simulation gap, no route counts as tested', () => {
@@ -54,7 +57,7 @@ test.each([
   ['once if they are shared', withSharedBaseline, ['proof', 'reference', 'proof']],
 ])('a proof runs its references %s', (_name, share, expected) => {
   const stages = [];
-  function finish(_view, _hasOwnChecks, baseline) {
+  function finish(_view, baseline) {
     if (stages.at(-1) === 'proof') expect(baseline().world.experiment.stage).toBe('reference');
     return [];
   }

@@ -18,7 +18,7 @@ function worldOf(fields, hasCustomActors = true) {
     nodes: [custom],
     cleanUps: [],
     booting: { id: 'w', role: 'worker' },
-    guards: { hasCustomActors, host: { site: () => new Error() } },
+    guards: { hasCustomActors },
     start: () => booted.push('at once'),
     *bootEach() {
       for (const id of 'ab') yield booted.push(id);
@@ -48,9 +48,9 @@ const PROGRAM = { spec: { process: {} } };
 test.each([
   ['custom actors and a model', [custom, { actor: { spec: {} } }], true, ['a', 'b']],
   ['a custom actor that only looks like a program', [{ ...custom, actor: PROGRAM }], true, ['a', 'b']],
-  ['only models', [], false, ['at once']],
+  ['only models', [], false, ['a', 'b']],
   ['a program', [custom, { actor: PROGRAM }], true, ['at once']],
-])('a world with %s is timed only if it can hang and be interrupted', (_, nodes, hasCustomActors, booted) => {
+])('a world with %s is timed only if it can be interrupted', (_, nodes, hasCustomActors, booted) => {
   const world = worldOf({ nodes }, hasCustomActors);
   const guard = guardOf(world);
   guard.run(guard.boot());

@@ -12,17 +12,17 @@ const passing = withStatuses('held');
 const passed = run(passing);
 
 test.each([
-  ['held', 'undecided', 'another failure'],
+  ['held', 'undecided', 'undecided now'],
   ['held', 'violated', 'another failure'],
   ['undecided', 'held', 'passes now'],
   ['undecided', 'undecided', 'identical'],
-  ['violated', 'undecided', 'another failure'],
+  ['violated', 'undecided', 'undecided now'],
   ['violated held', 'violated violated', 'another failure'],
   ['violated held', 'held violated', 'another failure'],
   ['violated violated', 'violated held', 'another failure'],
   ['violated skipped', 'held skipped', 'passes now'],
   ['held skipped', 'held skipped', 'identical'],
-  ['held skipped', 'undecided skipped', 'another failure'],
+  ['held skipped', 'undecided skipped', 'undecided now'],
   ['held undecided', 'held skipped', 'identical'],
   ['held violated', 'held skipped', 'identical'],
   ['undecided violated', 'undecided skipped', 'identical'],

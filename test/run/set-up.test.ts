@@ -61,20 +61,7 @@ test.each([
   ['an SLO that a storm skips', false, { own: [SLO], seed: '1/tstorm4' }],
 ])('with %s, the timing varies: %p', (_name, expected, { a = program, own = [], ...options }) => {
   const scenario = scenarioOf({ a, b: idle() }, { checks: () => [always('safe', () => true), ...own] });
-  const { diagnostics } = run(scenario, { seed: '1/tr4', ...options });
-  expect(diagnostics.some(({ code }) => code === 'varied-timing')).toBe(expected);
-});
-
-test('a background flow that fails causes a warning', () => {
-  function* flow(ctx, to) {
-    yield* ctx.call(to, 'ping', {}, { timeout: 1 });
-  }
-  function prepare(world) {
-    const start = (_state, ctx) => ctx.spawn(flow(ctx, world.named('b').ref));
-    world.node('a', { actor: idle({ start }) });
-  }
-  const { diagnostics } = run(scenarioOf({ b: idle({ on: { ping: () => ({}) } }) }, { prepare }));
-  expect(diagnostics.map(({ code }) => code)).toContain('unhandled-failure');
+  expect(run(scenario, { seed: '1/tr4', ...options }).hasVariedTiming === true).toBe(expected);
 });
 
 const SERVICE = { members: ['a'], takeoverTime: 5 };

@@ -4,7 +4,7 @@ import { joinedLogs, ownsBatch, wantedRuns } from '../../sim/search/results/expe
 import { resultsOf } from '../../sim/search/results/experiment-summary.ts';
 import '../support/property-seed.ts';
 
-const EMPTY = { batches: [], warningsOnly: [], executions: 0, tested: [], untested: [], suspects: [] };
+const EMPTY = { batches: [], executions: 0, tested: [], untested: [], suspects: [] };
 const suspects = fc.array(fc.record({ cause: fc.constantFrom('a', 'b', 'c'), repeats: fc.boolean() }), {
   maxLength: 4,
 });

@@ -8,7 +8,7 @@ import { resultsOf, withExperiments } from '../../sim/search/results/experiment-
 import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
 
 const check = EXPERIMENT_CHECKS.race;
-const EMPTY = { batches: [], warningsOnly: [], executions: 1, tested: [], untested: [], suspects: [] };
+const EMPTY = { batches: [], executions: 1, tested: [], untested: [], suspects: [] };
 const FINDING = {
   property: check,
   signature: 's',
@@ -118,9 +118,12 @@ test.each([
   ['there is no write', 'passed', { batches: [], writes: [], untested: [gap('login-failed', 'GET /a')] }],
   ['no service holds data', 'passed', { batches: [], writes: undefined, untested: [gap('no-data-store')] }],
   ['the checks are off', 'passed', { batches: [], writes: undefined }],
-  ['the checks only warn', 'passed', { warningsOnly: ['race'] }],
 ])('a search that tested nothing because %s is %s', (_, status, survey) => {
   expect(search({ survey }).status).toBe(status);
+});
+
+test.each(['unknown-host', 'simulation-gap'])('a search whose experiments meet the gap %s is undecided', (code) => {
+  expect(search({ suspects: [], survey: { untested: [gap(code)] } }).status).toBe('undecided');
 });
 
 test('the sign-up alone decides only a shard whose other writes belong to another', () => {

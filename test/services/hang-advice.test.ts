@@ -9,27 +9,26 @@ const project = temporaryProjects();
 const POP = String.raw`require('net').connect(6379, 'cache', function () { this.write('*3\r\n$5\r\nBLPOP\r\n$1\r\nq\r\n$1\r\n0\r\n'); }).resume()`;
 
 test.each([
-  ['', /needs a timeout or TCP keep-alive/, undefined],
-  ['.on("connect", function () { this.setKeepAlive(true); })', /keep-alive is on.*two hours.*initial delay/, undefined],
-  ['.setKeepAlive(true, 10_800_000)', /keep-alive is on.*after (3 ?h|180 ?m|10800)/, undefined],
-  ['.setKeepAlive(true, 600_000)', undefined, /keep-alive.*(10 ?m|600)/],
-  ['.setTimeout(600_000, () => process.exit())', undefined, /timeout.*after the run/],
+  ['', /needs a timeout or TCP keep-alive/],
+  ['.on("connect", function () { this.setKeepAlive(true); })', /keep-alive is on.*two hours.*initial delay/],
+  ['.setKeepAlive(true, 10_800_000)', /keep-alive is on.*after (3 ?h|180 ?m|10800)/],
+  ['.setKeepAlive(true, 600_000)', undefined],
+  ['.setTimeout(600_000, () => process.exit())', undefined],
   ['.setKeepAlive(true, 1_000).on("error", () => {})', undefined, undefined],
-])('a long poll with "%s" @slow', async (setting, finding, warning) => {
+])('a long poll with "%s" @slow', async (setting, finding) => {
   const folder = project({
     'app.cjs': POP + setting,
     'all.mjs': `import { redis } from ${JSON.stringify(resolve('entries/programs.ts'))};
       export const all = () => ({ programs: { cache: redis(), app: { main: 'app.cjs' } } });`,
   });
   const faults = [{ kind: 'crash', node: 'cache', at: '2s', for: '1s' }];
-  const { verdicts, diagnostics } = await simulate(folder, 'all.mjs#all', {
+  const { verdicts } = await simulate(folder, 'all.mjs#all', {
     duration: '25s',
     faults,
     settings: { defaultChecks: true },
   });
   const matching = (pattern) => (pattern === undefined ? [] : [expect.stringMatching(pattern)]);
   expect(verdicts.flatMap(({ witness }) => witness?.sentence ?? [])).toEqual(matching(finding));
-  expect(diagnostics.map(({ message }) => message)).toEqual(matching(warning));
 });
 
 withServer(

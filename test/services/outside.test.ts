@@ -33,8 +33,8 @@ test.each([
   ['unmatched', 'missing-response', "'POST /refunds/:id'"],
   ['unknown', 'missing-stub', "httpStub({ hosts: ['api.other.test']"],
 ])('an %s call is named, and no check holds @slow', async (name, code, text) => {
-  const { diagnostics, verdicts } = await run(name);
-  expect(diagnostics).toContainEqual(expect.objectContaining({ code, message: expect.stringContaining(text) }));
+  const { verdicts } = await run(name);
+  expect(verdicts).toContainEqual(expect.objectContaining({ reason: code, message: expect.stringContaining(text) }));
   expect(new Set(verdicts.map(({ status }) => status))).toEqual(new Set(['undecided']));
 });
 

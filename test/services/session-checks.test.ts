@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { locatedWarnings } from '../../explain/calls/sources.ts';
 import { signatureOf } from '../../sim/search/trials/signature.ts';
 import { violationKind } from '../../sim/search/trials/violation-kind.ts';
 import { temporaryProjects } from '../programs/project.ts';
@@ -40,23 +39,13 @@ const OUTAGE = { faults: [crash('db')] };
 test.each([
   ['one-client', OUTAGE, 'broken route', 'list', /GET \/orders/],
   ['early', OUTAGE, 'lost resource', 'note', /POST \/notes/],
-  ['throws', { defaultChecks: { serverErrors: true }, duration: '5s' }, 'server error', 'throws', /GET \/orders/],
+  ['throws', { duration: '5s' }, 'server error', 'throws', /GET \/orders/],
+  ['racy', { duplicates: 1 }, 'server error', 'user', /twice at once/],
 ])('finds the bug "%s" and its line @slow', async (flags, options, kind, mark, message) => {
   const result = await run(flags, { ...options, explain: true, evidence: true });
   expect([kindsOf(result), warningsOf(result)]).toEqual([[kind], []]);
   expect(violations(result)[0].message).toMatch(message);
   expect(result.evidence.focus).toMatchObject({ file: 'app.cjs', line: lineOf(mark) });
-});
-
-test.each([
-  ['throws', { duration: '5s' }, 'server-error GET /orders', 'throws', /reading 'sort'/],
-  ['racy', { duplicates: 1 }, 'server-error POST /signup', 'user', /twice at once.*23505/],
-])('only warns about "%s" @slow', async (flags, options, warning, mark, message) => {
-  const result = await run(flags, { ...options, explain: true });
-  expect([kindsOf(result), warningsOf(result)]).toEqual([[], [warning]]);
-  const [located] = locatedWarnings(result);
-  expect(located.message).toMatch(message);
-  expect(located.message).toContain(`at app.cjs:${lineOf(mark)}`);
 });
 
 test.each([
@@ -81,12 +70,12 @@ test('the checks hold for a correct service, and explaining a run does not chang
 });
 
 test.each([
-  ['outside', 'api.example.com'],
-  ['spawns', 'child process'],
-])('a server error for a missing dependency is neither a violation nor a pass: %s @slow', async (flaw, cause) => {
-  const result = await run(flaw, { defaultChecks: { serverErrors: true }, duration: '5s' });
+  ['outside', 'missing-stub'],
+  ['spawns', 'unsupported-feature'],
+])('a server error for a missing dependency is neither a violation nor a pass: %s @slow', async (flaw, reason) => {
+  const result = await run(flaw, { duration: '5s' });
   expect(result.verdicts.filter(({ check }) => /server error/.test(check))).toEqual([]);
-  expect(result.routeWarnings).toMatchObject([{ subject: 'POST /orders', message: expect.stringContaining(cause) }]);
+  expect(violations(result)).toMatchObject([{ status: 'undecided', reason }]);
 });
 
 test('the first drill interrupts each request between its commits, and spares transactions @slow @long', async () => {
@@ -99,7 +88,7 @@ test('the first drill interrupts each request between its commits, and spares tr
 });
 
 test.each([
-  ['split', ['POST /orders']],
+  ['split', ['POST /orders', 'POST /signup']],
   ['', []],
 ])('with "%s", fault experiments suspect %j @slow', async (flags, routes) => {
   const perform = async (experiment) => (await run(flags, { experiment })).experimented;
@@ -107,7 +96,9 @@ test.each([
   const { task } = batches.find((one) => one.oracle === 'fault' && one.routes.includes('POST /orders'));
   const { tested, suspects } = await perform(task);
   expect(tested).toContain('POST /orders');
-  expect([...new Set(suspects.filter(({ isHarmless }) => !isHarmless).map(({ route }) => route))]).toEqual(routes);
+  expect([...new Set(suspects.filter(({ isHarmless }) => !isHarmless).map(({ route }) => route))].sort()).toEqual(
+    routes,
+  );
 });
 
 test('a run without experiments does not check partial writes @slow', async () => {
@@ -153,8 +144,8 @@ test('a pool without an error listener is one finding, at the line that creates 
   expect(signatures.size).toBe(1);
 });
 
-test('a search keeps the first unprovoked warning of each route, in any order of merging', () => {
-  const parts = [{ isProvoked: true }, {}, {}, { subject: 'GET /b' }].map((fields, index) => ({
+test('a search keeps the first warning of each route that a schedule has shown, in any order of merging', () => {
+  const parts = [{ isExplored: true }, {}, {}, { subject: 'GET /b' }].map((fields, index) => ({
     ...NO_COVERAGE,
     routeWarnings: [{ code: 'server-error', subject: 'GET /a', index, ...fields }],
   }));

@@ -1,5 +1,7 @@
 /** Runs a YAML design from its text or from lists of lines, and reads the result. */
 import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
+import { acceptingKeys } from '../../harness/load/accepting.ts';
+import { OF_DESIGNS } from '../../sim/base/diagnostics/of-designs.ts';
 import { run, s, type RunOptions, type RunResult, type Scenario, type Verdict } from '../../sim/index.ts';
 
 /** Throws if the design is invalid. */
@@ -14,6 +16,23 @@ export const scenarioFrom = (text: string): Scenario => scenarioOf(designFrom(te
 
 export const runDesign = (text: string, options: Partial<RunOptions> = {}): RunResult =>
   run(scenarioFrom(text), { seed: 'design', ...options });
+
+/** Returns a scenario that accepts every violation and gap of designs, so that its results list them as `diagnostics`. */
+export const acceptingAll = (scenario: Scenario): Scenario => acceptingKeys(scenario, Object.keys(OF_DESIGNS));
+
+export const runAccepting = (text: string, options: Partial<RunOptions> = {}): RunResult =>
+  run(acceptingAll(scenarioFrom(text)), { seed: 'design', ...options });
+
+/** The advice of a run, and the verdicts of its default checks, each with its code and subject. */
+export const noticedIn = ({
+  verdicts,
+  diagnostics,
+}: RunResult): { code: string; subject: string; message: string }[] => [
+  ...verdicts.flatMap(({ type = '', scope = '', message }) =>
+    type in OF_DESIGNS ? { code: type, subject: scope, message } : [],
+  ),
+  ...diagnostics,
+];
 
 /** Adds the `question`, and counts traffic as `orrery run` does. */
 export const runWithTraffic = (text: string, options: Partial<RunOptions> = {}): RunResult =>
@@ -48,6 +67,9 @@ export const designOf = (lines: DesignLines): Design => designFrom(sourceOf(line
 
 export const problemPaths = (lines: DesignLines): readonly string[] =>
   parseDesign(sourceOf(lines), 'design').problems.map(({ path }) => path);
+
+export const warningPaths = (lines: DesignLines): readonly string[] =>
+  parseDesign(sourceOf(lines), 'design').warnings.map(({ path }) => path);
 
 export const runLines = (lines: DesignLines, seed = '1'): RunResult => runDesign(sourceOf(lines), { seed });
 

@@ -8,14 +8,14 @@ import { machines } from 'orrery/programs';
 
 const { FIXED = '', HARMLESS, STUCK, ENDLESS } = process.env;
 const CHECKS = { race: 'concurrent requests behave as if one came first', cache: 'a cache agrees with its source' };
-const EMPTY = { batches: [], warningsOnly: [], executions: 0, tested: [], untested: [], suspects: [] };
+const EMPTY = { batches: [], executions: 0, tested: [], untested: [], suspects: [] };
 const suspect = (cause, name = cause, oracle = 'race') =>
   ({ oracle, cause, site: 'app.cjs ' + cause, data: [cause], violation: { code: 'outdated-read', data: cause }, message: name, ignore: [cause], proof: { stage: 'proof', plan: { name, case: { oracle } } } });
 const harmless = (cause) => ({ ...suspect(cause), isHarmless: true, code: 'log-table' });
 const BATCHES = [
   ['race', 'POST /orders', [suspect('stock'), suspect('coupon', 'coupon leak'), suspect('limit', 'limit 1'), suspect('limit', 'limit 2')]],
   ['race', 'POST /coupons', [suspect('stock', 'stock again'), suspect('coupon'), suspect('limit', 'limit 3'), suspect('limit', 'limit 4')]],
-  ['cache', 'PUT /prices', [suspect('price', 'price', 'cache'), harmless('audit'), harmless('audit'), harmless('stock')]],
+  ['cache', 'PUT /prices', [{ ...suspect('price', 'price', 'cache'), isAccepted: true }, harmless('audit'), harmless('audit'), harmless('stock')]],
   ['fault', 'POST /refunds'],
 ];
 const REPEATABLE = ['stock', 'coupon', 'price', 'limit 4'].filter((name) => !FIXED.split(',').includes(name));
@@ -23,7 +23,7 @@ const REPEATABLE = ['stock', 'coupon', 'price', 'limit 4'].filter((name) => !FIX
 function reportOf({ stage, plan }) {
   if (stage === 'survey') {
     const batches = BATCHES.map(([oracle, route], k) => ({ oracle, routes: [route], task: { stage: 'batch', plan: { k } } }));
-    return { ...EMPTY, batches, writes: BATCHES.map(([, route]) => route), warningsOnly: ['cache'], untested: [{ subject: 'kafka', isData: true, reason: 'it is too large' }] };
+    return { ...EMPTY, batches, writes: BATCHES.map(([, route]) => route), untested: [{ subject: 'kafka', isData: true, reason: 'it is too large' }] };
   }
   const [, route, suspects] = BATCHES[plan.k];
   if (suspects === undefined) throw new Error('out of tea');

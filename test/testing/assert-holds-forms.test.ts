@@ -43,7 +43,7 @@ function messagesOf(fields, options = {}, files = {}) {
   const cwd = newFolder();
   const scenario = (orrery) => `import { always, defineScenario, holds } from ${orrery};
     let shared = 0;
-    const node = (actor) => ({ world }) => void world.node('n', { actor: { role: 'r', init: () => ({}), ...actor } });
+    const node = (actor) => ({ world }) => void world.node('n', { actor: { role: 'r', init: () => ({ isLost: false }), ...actor } });
     export default defineScenario({
       name: 'mine', question: 'Does it hold?', duration: '1s', recovery: false, expect: holds(),
       build: node({}), checks: () => [always('it is kept', (view) => !view.state('n')?.isLost)], ${fields}
@@ -80,7 +80,7 @@ const ACCEPTED = {
 };
 const TICKS = 'build: node({ start: (state) => void setInterval(() => (state.count = shared++), 100) })';
 const STARTS_LOST = 'build: node({ init: () => ({ isLost: true }) })';
-const FORGETS = 'build: node({ recover: () => ({ isLost: true }) })';
+const FORGETS = 'build: node({ init: () => ({}), recover: () => ({ isLost: true }) })';
 
 test.each([
   ['a correct scenario', null, '', {}],
@@ -89,7 +89,7 @@ test.each([
   ['a bug that needs no fault, without profiles', /does not hold/, `${STARTS_LOST}, nemesis: { profiles: [] }`, {}],
   ['a promise in an actor', /is undecided/, LOGS, {}],
   ['an accepted promise', null, LOGS, {}, ACCEPTED],
-  ['a variable that outlives a run', /is not deterministic/, TICKS, {}],
+  ['a variable that survives a crash', /variable shared/, TICKS, { profile: 'crashes' }],
   [
     'a profile whose faults apply to no node',
     /applies to/,

@@ -57,11 +57,12 @@ export const INTERNAL_ENTRY = 'sim/internal.ts';
 
 /** Pure helpers, which give no access to the engine. Every folder that may import anything may import these. */
 export const HELPERS: readonly string[] = [
-  'behaviour',
   'binary-search',
   'check-type',
   'collections',
   'connection-errors',
+  'diagnostics/diagnostic',
+  'diagnostics/exceptions',
   'local-time',
   'objects',
   'prepared-row',
@@ -70,8 +71,8 @@ export const HELPERS: readonly string[] = [
   'sql-quoting',
   'stand-ins',
   'text',
-  'undecided',
-  'warning',
+  'diagnostics/undecided',
+  'diagnostics/warning',
   'word-list',
 ].map((name) => `sim/base/${name}.ts`);
 
@@ -123,7 +124,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   reports: [
     ...ANALYSES,
     ...RESULT_READERS,
-    'sim/migration/index.ts',
+    'sim/migration/results.ts',
     'sim/search/results/groups.ts',
     'sim/faults/core/family.ts',
   ],
@@ -171,11 +172,14 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'programs/checks': [
     'sim/index.ts',
     'sim/check/core/default-checks.ts',
+    'sim/check/core/default-problems.ts',
+    'sim/check/core/set-up-problems.ts',
     'programs/os/',
     'sim/world/experiment.ts',
     'programs/differential/',
     'programs/calls/conversation.ts',
     'programs/clients/sessions/exchange.ts',
+    'programs/clients/sessions/plain-exchanges.ts',
     'programs/hosting/',
   ],
   'programs/hosting': ['sim/index.ts', 'programs/os/', 'programs/node/', 'programs/calls/', 'programs/clients/'],

@@ -109,19 +109,17 @@ describe('the globals', () => {
   test.each([
     ['error', (type) => `setTimeout(() => { throw new ${type}('a bug'); });`],
     ['unhandledrejection', (type) => `Promise.reject(new ${type}('a bug'));`],
-  ])(
-    'an uncaught error is a warning, and a programming error fails, unless a listener cancels %s',
-    async (type, code) => {
-      const listening = (action, error) =>
-        `addEventListener('${type}', (event) => { note(String(event.error ?? event.reason)); ${action} }); ${code(error)}`;
-      expect(await failureOf(listening('', 'ReferenceError'))).toContain('a bug');
-      expect(await visit(listening('', 'Error'))).toMatchObject({
-        status: 'held',
-        actorWarnings: [{ code: 'async-api' }],
-      });
-      expect(await notesOf(listening('event.preventDefault();', 'ReferenceError'))).toEqual(['ReferenceError: a bug']);
-    },
-  );
+  ])('an uncaught error fails the run, unless a listener cancels %s', async (type, code) => {
+    const listening = (action, error) =>
+      `addEventListener('${type}', (event) => { note(String(event.error ?? event.reason)); ${action} }); ${code(error)}`;
+    expect(await failureOf(listening('', 'ReferenceError'))).toContain('a bug');
+    expect(await visit(listening('', 'Error'))).toMatchObject({
+      status: 'violated',
+      verdicts: expect.arrayContaining([expect.objectContaining({ type: 'page-error', status: 'violated' })]),
+    });
+    expect(await notesOf(listening('event.preventDefault();', 'Error'))).toEqual(['Error: a bug']);
+    expect(await notesOf(listening('event.preventDefault();', 'ReferenceError'))).toEqual(['ReferenceError: a bug']);
+  });
 
   test('any error of the node’s own function fails the run', async () => {
     expect(await failureOf("await sleep(1); throw new Error('a bug');")).toContain('a bug');

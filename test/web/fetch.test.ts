@@ -314,6 +314,15 @@ describe('node.serve', () => {
     expect(await resultOf(async () => (await fetch('http://server/')).status, setting)).toBe(500);
   });
 
+  test('a programming error inside the error of a handler fails the run', async () => {
+    const fetchHandler = () => Promise.any([Promise.reject(new Error('first')), Promise.try(() => undefined.length)]);
+    const main = withClient(
+      () => fetch('http://server/'),
+      () => ({ fetch: fetchHandler }),
+    );
+    expect((await play(main, { ids })).status).toBe('violated');
+  });
+
   test.each([
     ['handler', () => Promise.reject(new Error('broken'))],
     ['listener of ws', (socket) => socket.on('message', () => socket.missing())],

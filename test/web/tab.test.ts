@@ -48,9 +48,9 @@ test.each([
   expect((await visit(body)).status).toBe(status);
 });
 
-test('a rejection that is no Error is a warning too', async () => {
-  const { status, actorWarnings } = await visit("Promise.reject('plain text');");
-  expect([status, actorWarnings[0].message]).toEqual(['held', expect.stringContaining('plain text')]);
+test('a rejection that is no Error fails the run too', async () => {
+  const { status, verdicts } = await visit("Promise.reject('plain text');");
+  expect([status, verdicts.at(-1).message]).toEqual(['violated', expect.stringContaining('plain text')]);
 });
 
 test('a closed channel cannot post, and each receiver has its own copy', async () => {
@@ -198,9 +198,27 @@ test('a storage returns null for a missing item or index', async () => {
   expect(await notesOf(body)).toEqual([[true, true]]);
 });
 
-test('the warning about an uncaught error has the line that has created it', async () => {
-  const { actorWarnings } = await visit("setTimeout(() => { throw new Error('unexpected'); });");
-  expect(actorWarnings).toMatchObject([{ source: expect.stringMatching(/^page\.ts:\d+$/) }]);
+const THROWS = "setTimeout(() => { throw new Error('unexpected 1'); });";
+const WRAPS = "Promise.reject(new Error('failed', { cause: new ReferenceError('a bug') }));";
+
+test('an uncaught error is reported with the line that has created it', async () => {
+  const { verdicts } = await visit(THROWS);
+  expect(verdicts.find(({ type }) => type === 'page-error').message).toMatch(/page\.ts:\d+/);
+});
+
+test.each([
+  ['its own key', 'page-error peer (Error: unexpected #)', '', 'held'],
+  [
+    'its own key, beside another error',
+    'page-error peer (Error: unexpected #)',
+    "Promise.reject('other');",
+    'violated',
+  ],
+  ['the key of its role', 'page-error peer', '', 'held'],
+  ['the key of its role, beside a wrapped bug', 'page-error peer', WRAPS, 'violated'],
+])('an uncaught error that is accepted by %s', async (_, key, more, status) => {
+  const around = ({ exceptions }) => exceptions.set(key, 'accepted');
+  expect((await visit(THROWS + more, { around })).status).toBe(status);
 });
 
 test('a storage keeps symbols as properties, and not as items', async () => {

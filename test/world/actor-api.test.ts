@@ -80,7 +80,7 @@ describe.each(['write', 'commit'] as const)('journal.%s', (method) => {
   });
 
   test('needs yield*', () => {
-    expect(run(ticking((_, ctx) => journal[method](ctx, 1))).actorWarnings).toMatchObject([{ code: 'missing-yield' }]);
+    expect(() => run(ticking((_, ctx) => journal[method](ctx, 1)))).toThrow(/without yield/);
   });
 });
 

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { acceptingKeys } from '../../harness/load/accepting.ts';
 import {
+  ConfigError,
   copyOf,
   duplicate,
   finalState,
@@ -17,11 +19,23 @@ import {
 import { evaluatedPilotRun } from '../../sim/run/pilot-verdicts.ts';
 import { coverageOf, mergeCoverage } from '../../sim/search/coverage/coverage.ts';
 import { ticking, type Data, type State, type Tick } from './ticking.ts';
+import { gapsOf } from '../support/gaps.ts';
 
 const LINES = readFileSync(new URL(import.meta.url), 'utf8').split('\n');
 /** Returns each warning's code, and the text of its source line. */
 const warnings = ({ actorWarnings = [] }: RunResult) =>
   actorWarnings.map(({ code, source }) => [code, LINES[Number(source?.replace('actor-mistakes.test.ts:', '')) - 1]]);
+const lineOf = (message: string) => LINES[Number(/^actor-mistakes\.test\.ts:(\d+)/.exec(message)?.[1]) - 1];
+
+function errorOf(scenario: Scenario) {
+  try {
+    run(scenario);
+  } catch (error) {
+    if (error instanceof ConfigError) return error;
+  }
+  throw new Error('the run has no mistake');
+}
+
 const warning = (code: string, line: string) => [[code, expect.stringContaining(line)]];
 
 /** Returns the fast run, after comparing it with recorded ones. */
@@ -88,7 +102,7 @@ describe('shared memory', () => {
   const asking = inFlow(function* (ctx, [to]) {
     const { value, error } = yield* ctx.attempt(ctx.call(to, 'take', {}));
     ((error ? error.detail : value) as State).list.push(1);
-  }, 1);
+  }, 2);
   test.each<[string, NonNullable<NonNullable<Parameters<typeof ticking>[1]>['b']>]>([
     ['a step', { on: { take: (state) => ({ list: state.list }) } }],
     ['a durable step', { on: { take: (state, _, ctx) => ctx.disk.synced({ list: state.list }) } }],
@@ -179,8 +193,17 @@ describe('a wait without yield*', () => {
         }
       }, 1),
     ],
-  ])('is reported once: %s', (name, tick) => {
-    expect(warnings(run(ticking(tick)))).toEqual(warning('missing-yield', `${name}(`));
+  ])('is an error with its line, unless the project accepts it: %s', (name, tick) => {
+    expect(lineOf(errorOf(ticking(tick)).message)).toContain(`${name}(`);
+    const result = run(acceptingKeys(ticking(tick), [`missing-yield ticker: ${name}`]));
+    expect(result.actorWarnings).toMatchObject([{ code: 'missing-yield' }]);
+  });
+
+  test('is harmless for a sleep that is yielded', () => {
+    const tick = inFlow(function* (ctx) {
+      yield ctx.sleep(1);
+    });
+    expect(warnings(run(ticking(tick)))).toEqual([]);
   });
 
   test('is not reported if the wait comes later, or a failure or the end of the run prevents it', () => {
@@ -199,17 +222,56 @@ describe('a wait without yield*', () => {
 });
 
 test.each([
-  ['Promise.resolve', () => void Promise.resolve(1)],
   ['then', () => void new Promise(() => {}).then(() => {})],
-  ['async', () => void (async () => {})()],
   ['queueMicrotask', () => queueMicrotask(() => {})],
   ['nextTick', () => process.nextTick(() => {})],
-])('%s is reported once in a handler', (name, tick) => {
-  expect(warnings(run(ticking(tick)))).toEqual(warning('host-async', name));
+])('%s is one gap in a handler', (name, tick) => {
+  const gaps = gapsOf(run(ticking(tick))).filter(({ code }) => code === 'host-async');
+  expect(gaps.map(({ message }) => lineOf(message))).toEqual([expect.stringContaining(name)]);
 });
 
-test('a promise that neither settles nor has a callback is not reported', () => {
-  expect(warnings(run(ticking(() => void new Promise(() => {}))))).toEqual([]);
+test('a handler that returns a rejection, and an unknown field of an operation, are errors', () => {
+  const ask = inFlow(function* (ctx, [to]) {
+    yield* ctx.call(to, 'take', {});
+  }, 1);
+  expect(errorOf(ticking(ask, { b: { on: { take: () => reject('busy') } } })).field).toBe('peer: reply to take');
+  expect(lineOf(errorOf(ticking((_, ctx) => ctx.invoked({ f: 'write', value: 1 }))).message)).toContain('ctx.invoked');
+});
+
+describe('a background flow that ends with a failure', () => {
+  const busy = {
+    on: {
+      take(state: State) {
+        if (++state.ticks >= 3) throw reject('busy');
+      },
+    },
+  };
+  const calling = (times: number) =>
+    function* (ctx, [to]) {
+      for (let i = 0; i < times; i++) {
+        yield* ctx.sleep('10ms');
+        yield* ctx.call(to, 'take', {});
+      }
+    };
+  const failures = (scenario: Scenario) => run(scenario).verdicts.filter(({ type }) => type === 'unhandled-failure');
+  const loop = ticking(inFlow(calling(Infinity), 1), { b: busy });
+
+  test('is a violation if it is a loop, unless the project accepts it', () => {
+    expect(failures(loop)).toMatchObject([{ status: 'violated', witness: { nodes: ['a'] } }]);
+    expect(failures(acceptingKeys(loop, ['unhandled-failure']))).toEqual([]);
+  });
+
+  test('is a violation if it has started at the boot', () => {
+    const start = (_state, ctx) =>
+      ctx.spawn(function* () {
+        yield* ctx.wait('never', 1);
+      });
+    expect(failures(ticking(() => {}, { a: { start } }))).toHaveLength(1);
+  });
+
+  test('is no violation if it is a single request of a handler', () => {
+    expect(failures(ticking(inFlow(calling(1)), { b: busy }))).toEqual([]);
+  });
 });
 
 test('an instance on the disk is reported only if it loses private fields', () => {

@@ -72,12 +72,12 @@ test('only a timer of this run is cancelled', () => {
 
 test('the first calls get their source line, and a flood of them takes no more stack traces', () => {
   const flood = (type) =>
-    after('node', (dropped) => Array.from({ length: 50 }, () => dropped.resourceCreated(type, {})));
+    after('node', (dropped) => Array.from({ length: 500 }, () => dropped.resourceCreated(type, {})));
   for (const type of ['Immediate', 'Microtask']) {
     const sources = flood(type)
       .drops()
       .map(({ source }) => source);
-    expect([sources[0], sources.filter(Boolean).length < 10]).toEqual([
+    expect([sources[0], sources.filter(Boolean).length < 100]).toEqual([
       expect.stringMatching(/^callback-requests/),
       true,
     ]);
@@ -102,27 +102,23 @@ test('each cause has its own advice', () => {
 });
 
 test.each([
-  ['node', undefined, 1, 0],
-  ['build', undefined, 0, 0],
-  ['node', {}, 1, 1],
-])('a promise that settles in a %s, with the parent %j, gives %i warnings and %i drops', (place, parent, ...counts) => {
+  ['node', undefined, 0],
+  ['build', undefined, 0],
+  ['node', {}, 1],
+])('a promise that settles in a %s, with the parent %j, gives %i gaps', (place, parent, count) => {
   const promise = {};
   const dropped = after(place, (own) => [own.promiseCreated(promise, parent), own.promiseSettled(promise)]);
-  expect([dropped.warnings().length, dropped.drops().length]).toEqual(counts);
+  expect(dropped.gaps()).toHaveLength(count);
 });
 
-test('of the mistakes in the source, only a dropped callback that is not accepted changes a verdict', () => {
-  const world = newWorld();
-  const { guards } = world;
-  const subjects = ['Date.now', 'I/O', 'a promise', 'setTimeout()'];
-  guards.inSource = subjects.map((subject, i) =>
-    actorWarning(i === 0 ? 'host-time' : 'host-async', subject, undefined, subject),
+test('an intended gap is dropped, and an accepted one is a warning', () => {
+  const { guards, exceptions } = newWorld();
+  const gaps = ['I/O', 'a promise', 'setTimeout()'].map((subject) =>
+    actorWarning('host-async', subject, undefined, subject),
   );
-  world.exceptions.set('host-async I/O', 'intended').set('host-async a promise', 'accepted');
-  expect([guards.droppedCallback().subject, subjectsOf(guards.warnings())]).toEqual([
-    'setTimeout()',
-    ['Date.now', 'a promise', 'setTimeout()'],
-  ]);
+  guards.inSource = { mistakes: [], gaps };
+  exceptions.set('host-async I/O', 'intended').set('host-async a promise', 'accepted');
+  expect([subjectsOf(guards.gaps()), subjectsOf(guards.warnings())]).toEqual([['setTimeout()'], ['a promise']]);
 });
 
 test('merging keeps one warning for each line, and one without a line only if there is no other', () => {

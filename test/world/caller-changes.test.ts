@@ -3,6 +3,8 @@ import crypto from 'node:crypto';
 import { mock } from 'node:test';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { always, defineScenario, finalState, holds, run } from '../../sim/index.ts';
+import { gapsOf } from '../support/gaps.ts';
+import { acceptingKeys } from '../../harness/load/accepting.ts';
 
 const scenarioOf = ({ init = () => ({}), start = () => {}, build = () => {}, check = () => true }) =>
   defineScenario({
@@ -17,7 +19,7 @@ const scenarioOf = ({ init = () => ({}), start = () => {}, build = () => {}, che
     expect: holds(),
   });
 
-const codesOf = ({ actorWarnings = [] }) => actorWarnings.map(({ code }) => code);
+const codesOf = (result) => gapsOf(result).map(({ code }) => code);
 
 describe('a fixture', () => {
   const selling = (fixture) =>
@@ -37,11 +39,11 @@ describe('a fixture', () => {
     ]);
   });
 
-  test('is restored, with a warning, if it is as the last run left it', () => {
+  test('is restored if it is as the last run left it', () => {
     const fixture = { stock: 1 };
     run(selling(fixture));
     const second = run(selling(fixture));
-    expect([second.status, fixture.stock, codesOf(second)]).toEqual(['held', 0, ['shared-state']]);
+    expect([second.status, fixture.stock, codesOf(second)]).toEqual(['held', 0, []]);
   });
 
   test('keeps a change inside an object that the last run has added', () => {
@@ -166,7 +168,7 @@ describe('setTimeout', () => {
     undos.push(() => jest.useRealTimers());
     const seen = [];
     const result = run(scenarioOf({ start: () => setTimeout(() => seen.push(Date.now(), new Date().getTime()), 150) }));
-    expect([seen, result.status, codesOf(result), Date.now()]).toEqual([[1_150, 1_150], 'held', ['host-time'], 1_000]);
+    expect([seen, result.status, codesOf(result), Date.now()]).toEqual([[1_150, 1_150], 'held', [], 1_000]);
   });
 });
 
@@ -193,12 +195,11 @@ describe('a loop that waits for the clock', () => {
   };
 
   test.each([
-    ['a check', { check: spin(() => performance.now()) }],
-    ['a handler', { start: spin(() => Date.now()) }],
-    ['build', { build: spin(() => Date.now()) }],
-  ])('ends in %s, with a warning', (_, parts) => {
-    const result = run(scenarioOf(parts));
-    expect(result).toMatchObject({ status: 'held', actorWarnings: [{ code: 'host-time', subject: 'busy wait' }] });
+    ['a check', { check: spin(() => performance.now()) }, []],
+    ['a handler', { start: spin(() => Date.now()) }, ['host-time']],
+    ['build', { build: spin(() => Date.now()) }, []],
+  ])('ends in %s, and is a gap only on a node', (_, parts, codes) => {
+    expect(codesOf(run(scenarioOf(parts)))).toEqual(codes);
   });
 
   test('does not make the node’s clock go back', () => {
@@ -215,4 +216,14 @@ describe('a loop that waits for the clock', () => {
     const start = () => setInterval(() => Array.from({ length: 5_000 }, Date.now), 100);
     expect(codesOf(run(scenarioOf({ start })))).toEqual([]);
   });
+});
+
+test.each([
+  ['host-random Math.random', () => assign(Math, 'random', () => 0.5), () => Math.random()],
+  ['host-time Date.now', () => assign(Date, 'now', () => 1), () => Date.now()],
+  ['host-async queueMicrotask()', () => {}, () => queueMicrotask(() => {})],
+])('%s leaves a run undecided, unless the project accepts it', (key, stub, start) => {
+  stub();
+  const scenario = scenarioOf({ start });
+  expect([run(scenario).status, run(acceptingKeys(scenario, [key])).status]).toEqual(['undecided', 'held']);
 });

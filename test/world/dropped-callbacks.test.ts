@@ -1,4 +1,4 @@
-/** A check does not hold if a callback of the system did not run. */
+/** A run does not pass if a callback of the system did not run. */
 import { pbkdf2, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import { readFile } from 'node:fs';
@@ -9,6 +9,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { always, defineScenario, holds, profileNamed, run, sometimes } from '../../sim/index.ts';
 import { ORIGINAL } from '../../sim/world/host/forwarders.ts';
 import { searchSchedules } from '../../sim/search/index.ts';
+import { gapsOf } from '../support/gaps.ts';
 
 /** Another test file may have installed the forwarders, and these are the functions from before that. */
 const real = (found) => found[ORIGINAL] ?? found;
@@ -55,14 +56,13 @@ test.each([
   ['a message port', 'I/O', () => (listening = new MessageChannel()).port1.on('message', nothing)],
   ['readFile', 'I/O', () => readFile(new URL(import.meta.url), nothing)],
 ])('%s makes a pass undecided', (_, subject, start) => {
-  const { status, verdicts, actorWarnings } = run(scenarioOf(start));
-  expect(status).toBe('undecided');
-  expect(verdicts).toMatchObject([{ status: 'undecided', reason: 'dropped-callback' }, { status: 'held' }]);
-  expect(actorWarnings).toContainEqual(expect.objectContaining({ code: 'host-async', subject }));
+  const result = run(scenarioOf(start));
+  expect(result.status).toBe('undecided');
+  expect(gapsOf(result)).toContainEqual(expect.objectContaining({ code: 'host-async', subject }));
 });
 
 test('the verdict names the line', () => {
-  const [{ message }] = run(scenarioOf(() => queueMicrotask(nothing))).verdicts;
+  const [{ message }] = gapsOf(run(scenarioOf(() => queueMicrotask(nothing))));
   expect(message).toMatch(/^dropped-callbacks\.test\.ts:\d+: /);
 });
 

@@ -97,7 +97,7 @@ test('each message has its own samples, so a rare one among many others is inspe
     for (let i = 0; i < 20; i++) guard[send](node, 'frequent', []);
     guard[send](node, 'rare', node.state.list);
   }
-  expect(guard.warnings().map(({ subject }) => subject)).toEqual(['r: payload of rare', 'r: reply to rare']);
+  expect(guard.advice().map(({ subject }) => subject)).toEqual(['r: payload of rare', 'r: reply to rare']);
 });
 
 test('the source of a flow’s shared reply is its last use of the state, from the second reply on', () => {
@@ -106,7 +106,7 @@ test('the source of a flow’s shared reply is its last use of the state, from t
   const sourceAfterReply = () => {
     guard.stateRead();
     guard.reply(node, 'get', node.state.list);
-    return guard.warnings()[0].source;
+    return guard.advice()[0].source;
   };
   expect([sourceAfterReply(), sourceAfterReply()]).toEqual([undefined, expect.stringMatching(/^guarded-actors/)]);
 });
@@ -117,7 +117,7 @@ test('a message is not blamed for the objects of another', () => {
   for (const [message, payload] of Object.entries({ clean: {}, shared: node.state.list }))
     guard.payload(node, message, payload);
   guard.payload(node, 'clean', {});
-  expect(guard.warnings().map(({ subject }) => subject)).toEqual(['r: payload of shared']);
+  expect(guard.advice().map(({ subject }) => subject)).toEqual(['r: payload of shared']);
 });
 
 test.each([
@@ -126,18 +126,18 @@ test.each([
 ])('the warning about shared %s says whether the verdicts hold', (_, own, effect) => {
   const guard = newGuard();
   guard.payload({ state: { own } }, 'put', { own });
-  expect(guard.warnings()).toMatchObject([{ message: expect.stringMatching(effect) }]);
+  expect(guard.advice()).toMatchObject([{ message: expect.stringMatching(effect) }]);
 });
 
 test.each([
   ['was never started', true, /has no effect/],
   ['was yielded without a star', false, /failure are lost/],
-])('the warning about an operation that %s says what is lost', (_, isNew, effect) => {
+])('the error about an operation that %s says what is lost', (_, isNew, effect) => {
   const guard = newGuard();
   const op = { isNew };
   guard.expectWait(op, 'ctx.call');
   if (!isNew) guard.waits.yieldedWithoutStar(op);
-  expect(guard.warnings()).toMatchObject([{ message: expect.stringMatching(effect) }]);
+  expect(guard.forgottenWaits()).toMatchObject([{ message: expect.stringMatching(effect) }]);
 });
 
 test('an actor that extends a model is warned only about its own lines', () => {
@@ -147,7 +147,7 @@ test('an actor that extends a model is warned only about its own lines', () => {
     const node = { state: { list: [] } };
     guard?.payload(node, 'own', node.state.list);
     guard?.reply(node, 'unlocated', node.state.list);
-    return guard?.warnings().map(({ subject }) => subject);
+    return guard?.advice().map(({ subject }) => subject);
   };
   expect([actorOf(), { ...model }, model, { ...model, process: {} }].map(subjectsOf)).toEqual([
     ['r: payload of own', 'r: reply to unlocated'],

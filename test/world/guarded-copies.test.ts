@@ -147,25 +147,25 @@ test.each([
   ['state', (shared) => shared],
   ['state.a.b', (shared) => ({ n: 1, a: { b: shared } })],
   ['state.list[]', (shared) => ({ list: [1, shared] })],
-])('the warning about a shared object names its place, %s', (path, stateOf) => {
-  const shared = { count: 0 };
+])('the error about a shared object names its place, %s', (path, stateOf) => {
+  const shared = { count: 0, uncopyable: new WeakMap() };
   const world = newWorld();
   const actor = { role: 'holder', init: () => stateOf(shared), start: () => void shared.count++ };
   for (const id of ['a', 'b']) world.node(id, { actor });
   drive(world, 1);
-  expect(world.guards.warnings().map(({ subject }) => subject)).toEqual([`holder: ${path}`]);
+  expect(world.guards.sharedState.mistakes().map(({ subject }) => subject)).toEqual([`holder: ${path}`]);
 });
 
 test.each([
-  ['a small object', 1, /gave each a copy/, false],
-  ['an object that is too large to watch', 500, /verdicts may be wrong/, true],
-])('the warning about %s that two nodes change says whether they still share it', (_, length, effect, isShared) => {
+  ['a small object', 1, false],
+  ['an object that is too large to watch', 500, true],
+])('%s that two nodes change is a mistake if they still share it', (_, length, isShared) => {
   const list = Array(length).fill(0);
   const world = newWorld();
   const timers = { change: (state) => void state.list.push(1) };
   const actor = { role: 'holder', init: () => ({ list }), start: (_state, ctx) => ctx.setTimer('change', 1), timers };
   for (const id of ['a', 'b']) world.node(id, { actor });
   drive(world, 10);
-  expect(world.guards.warnings()).toMatchObject([{ message: expect.stringMatching(effect) }]);
+  expect(world.guards.sharedState.mistakes()).toHaveLength(Number(isShared));
   expect(world.named('a').state.list === world.named('b').state.list).toBe(isShared);
 });

@@ -3,14 +3,17 @@ import os from 'node:os';
 import { describe, expect, test } from '@jest/globals';
 import { always, clockStep, crash, finalState, run } from '../../sim/index.ts';
 import { ticking } from './ticking.ts';
+import { gapsOf } from '../support/gaps.ts';
 
 const START = Date.UTC(2030, 0);
+
+const hostGapsOf = (result) => gapsOf(result).filter(({ code }) => code.startsWith('host-'));
 
 /** Returns the values of `read` in each tick. */
 function valuesOf(read, options = {}) {
   const values = [];
   const scenario = ticking((_, ctx) => values.push(read(ctx)));
-  expect(run(scenario, options).actorWarnings).toBeUndefined();
+  expect(hostGapsOf(run(scenario, options))).toEqual([]);
   return values;
 }
 
@@ -53,9 +56,9 @@ test('performance.now is positive at boot, and differences from then are exact',
   expect([began > 0, elapsed[0]]).toEqual([true, 10]);
 });
 
-test('a generated key gets a warning', () => {
+test('a generated key is a gap', () => {
   const scenario = ticking(() => crypto.generateKeySync('hmac', { length: 64 }));
-  expect(run(scenario).actorWarnings).toMatchObject([{ code: 'host-random', subject: 'crypto.generateKeySync' }]);
+  expect(hostGapsOf(run(scenario))).toMatchObject([{ code: 'host-random', subject: 'crypto.generateKeySync' }]);
 });
 
 test('Intl formats the node’s time if it gets no date', () => {
@@ -68,11 +71,20 @@ test('Intl formats the node’s time if it gets no date', () => {
 });
 
 test.each([
-  ['process.cpuUsage', () => process.cpuUsage()],
-  ['performance.measure', () => performance.clearMeasures(performance.measure('tick').name)],
-  ['event.timeStamp', () => new Event('tick').timeStamp],
-])('%s is not simulated, and gets a warning', (subject, read) => {
-  expect(run(ticking(read)).actorWarnings).toMatchObject([{ code: 'host-time', subject }]);
+  ['process.cpuUsage', () => process.cpuUsage().user, [0, 0]],
+  ['process.resourceUsage', () => process.resourceUsage().userCPUTime, [0, 0]],
+  ['performance.eventLoopUtilization', () => performance.eventLoopUtilization({ idle: 1 }).idle, [9, 19]],
+  ['performance.measure', () => performance.measure('tick', { start: 1 }).duration, [9, 19]],
+  ['the timeStamp of an event', () => new CustomEvent('tick').timeStamp, [10, 20]],
+])('%s is simulated', (_, read, expected) => {
+  expect(valuesOf(read).slice(0, 2)).toEqual(expected);
+  performance.clearMeasures();
+});
+
+test('an event keeps the time of its creation, also in a subclass', () => {
+  const events = valuesOf(() => new (class extends Event {})('tick'));
+  const times = valuesOf(() => events[1].timeStamp);
+  expect([times[5], events[1] instanceof Event]).toEqual([20, true]);
 });
 
 test.each([
@@ -150,9 +162,9 @@ test.each([
   expect(valuesOf(read)).toEqual(values);
 });
 
-test('randomBytes with a callback gets a warning', () => {
+test('randomBytes with a callback is a gap', () => {
   const scenario = ticking(({ ticks }) => ticks === 1 && randomBytes(1, () => {}));
-  expect(run(scenario).actorWarnings).toMatchObject([{ code: 'host-async', subject: 'crypto.randomBytes()' }]);
+  expect(hostGapsOf(run(scenario))).toMatchObject([{ code: 'host-async', subject: 'crypto.randomBytes()' }]);
 });
 
 test('a timer that a check sets is the host’s', async () => {
@@ -161,7 +173,7 @@ test('a timer that a check sets is the host’s', async () => {
     const checks = [finalState('ended', () => Boolean(setTimeout(resolve, 0)))];
     result = run(ticking(() => {}, { checks }));
   });
-  expect(result.actorWarnings).toBeUndefined();
+  expect(hostGapsOf(result)).toEqual([]);
 });
 
 test('a run is the same without Node’s globals, as in a browser', () => {
@@ -180,12 +192,12 @@ test('a run is the same without Node’s globals, as in a browser', () => {
 
 describe('a loop that waits for the clock', () => {
   const readsOf = (count) => Array.from({ length: count }, () => performance.now());
-  const warningsOf = (tick) => run(ticking(tick)).actorWarnings?.map(({ subject }) => subject) ?? [];
+  const subjectsOf = (tick) => hostGapsOf(run(ticking(tick))).map(({ subject }) => subject);
 
   test('starts at the 10,001st read of an event, and reads of earlier events do not count', () => {
     const leads = [];
     const tick = ({ ticks }) => ticks <= 3 && leads.push(readsOf(9_999 + ticks).at(-1) - 10 * ticks);
-    expect(warningsOf(tick)).toEqual([]);
+    expect(subjectsOf(tick)).toEqual([]);
     expect(leads.map((lead) => Math.round(lead * 1_000))).toEqual([0, 10, 20]);
   });
 
@@ -193,7 +205,7 @@ describe('a loop that waits for the clock', () => {
     [99, []],
     [100, ['busy wait']],
   ])('is reported from a millisecond on: %i further reads', (further, expected) => {
-    expect(warningsOf(({ ticks }) => ticks === 50 && readsOf(10_000 + further))).toEqual(expected);
+    expect(subjectsOf(({ ticks }) => ticks === 50 && readsOf(10_000 + further))).toEqual(expected);
   });
 
   test('in a check does not move the clock of its next evaluation', () => {

@@ -12,11 +12,12 @@ import { HostTimer } from '../../sim/world/host/timer.ts';
 import { hasIo, withoutIo } from '../../sim/world/host/without-io.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 import { temporaryFolders } from '../support/folders.ts';
+import { gapsOf } from '../support/gaps.ts';
 
 const START = Date.UTC(2030, 0);
 const newFolder = temporaryFolders('stand-ins');
 const nothing = () => {};
-const subjectsOf = ({ actorWarnings = [] }) => actorWarnings.map(({ subject }) => subject);
+const subjectsOf = (result) => gapsOf(result).map(({ subject }) => subject);
 const play = (start, { build = nothing, last = nothing, record = false, state = {} } = {}) => {
   const scenario = defineScenario({
     name: 'host',
@@ -106,7 +107,7 @@ test('a replaced function, class or getter is the original outside a run, and ke
   expect(inside).toEqual(['simulated', 'simulated', 'text', true, true, true, 'thing', true, true]);
 });
 
-test('a stub of Date warns only if it reads the clock, and keeps its subclasses and its fields', () => {
+test('a stub of Date is a gap only if it reads the clock, and keeps its subclasses and its fields', () => {
   const Real = originalOf(Date);
   const Stub = replace(
     globalThis,
@@ -170,9 +171,9 @@ test('the console prints objects as JSON, and errors as text', () => {
 test.each([
   [Math, 'random', 'host-random', /the seed/],
   [Date, 'now', 'host-time', /clock/],
-])('the warning about a stub says what it does not follow: %#', (owner, key, code, source) => {
+])('the gap of a stub says what it does not follow: %#', (owner, key, code, source) => {
   replace(owner, key, () => 0.5);
-  expect(play(() => owner[key]()).actorWarnings).toMatchObject([{ code, message: expect.stringMatching(source) }]);
+  expect(gapsOf(play(() => owner[key]()))).toMatchObject([{ code, message: expect.stringMatching(source) }]);
 });
 
 test('the error of an exit has its code only if that is a number', () => {

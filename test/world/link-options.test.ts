@@ -2,6 +2,10 @@ import { expect, test } from '@jest/globals';
 import { run } from '../../sim/index.ts';
 import { World } from '../../sim/world/world.ts';
 import { idle, scenarioOf } from '../run/ticking.ts';
+import { acceptingKeys } from '../../harness/load/accepting.ts';
+
+const withLinks = (optionsOf) =>
+  scenarioOf({ a: idle(), b: idle() }, { prepare: (world) => world.links(optionsOf(world)) });
 
 test.each([
   ['all links', (link) => link],
@@ -9,24 +13,29 @@ test.each([
   ['betweenRegions', (link) => ({ betweenRegions: link })],
   ['regions', (link) => ({ regions: [{ ...link, between: ['eu', 'us'] }] })],
   ['pairs', (link, world) => ({ pairs: [{ ...link, from: world.ref('a'), to: world.ref('b') }] })],
-])('only an unknown transport for %s gets a warning, and the run still passes', (_, optionsOf) => {
-  for (const transport of ['tcp', 'stream', 'datagram', undefined]) {
-    const prepare = (world) => world.links(optionsOf({ transport }, world));
-    const { status, diagnostics } = run(scenarioOf({ a: idle(), b: idle() }, { prepare }));
-    const subjects = diagnostics.filter(({ code }) => code === 'unknown-transport').map(({ subject }) => subject);
-    expect([status, subjects]).toEqual(['held', transport === 'tcp' ? ['tcp'] : []]);
-  }
+])('only an unknown transport for %s is an error, unless the project accepts it', (_, optionsOf) => {
+  const linked = (transport) => withLinks((world) => optionsOf({ transport }, world));
+  for (const transport of ['TCP', 'udp', 'stream', 'datagram', undefined])
+    expect(run(linked(transport)).status).toBe('held');
+  expect(() => run(linked('quic'))).toThrow(/^link-options\.test\.ts:\d+: .*quic/);
+  expect(run(acceptingKeys(linked('quic'), ['unknown-transport quic'])).status).toBe('held');
+});
+
+test('tcp means a stream, and a duration may have a unit', () => {
+  const world = new World({ seed: 'test' });
+  for (const name of ['a', 'b']) world.node(name, { actor: idle() });
+  world.links({ transport: 'tcp', connections: 'pooled', reorderWindow: '5ms' });
+  expect(world.topology.law(...world.nodes)).toMatchObject({ transport: 'stream', pooled: true, reorderWindow: 5_000 });
 });
 
 test.each([
-  [{ resetOnCrash: true }, ['links.resetOnCrash']],
-  [{ resetOnCrash: true, transport: 'stream' }, []],
-  [{ resetOnCrash: true, betweenZones: { transport: 'stream' } }, []],
-  [{ resetOnCrash: false }, []],
-])('the options %j have the ineffective settings %j', (options, expected) => {
-  const { diagnostics } = run(scenarioOf({ a: idle(), b: idle() }, { prepare: (world) => world.links(options) }));
-  const ineffective = diagnostics.filter(({ code }) => code === 'ineffective-setting');
-  expect(ineffective.map(({ subject }) => subject)).toEqual(expected);
+  [{ resetOnCrash: true }, 'links.resetOnCrash'],
+  [{ connections: 'pooled' }, 'links.connections'],
+])('the options %j have no effect on datagrams', (options, field) => {
+  const scenario = withLinks(() => options);
+  expect(() => run(scenario)).toThrow(expect.objectContaining({ field }));
+  expect(run(acceptingKeys(scenario, [`ineffective-setting ${field}`])).status).toBe('held');
+  expect(run(withLinks(() => ({ ...options, betweenZones: { transport: 'stream' } }))).status).toBe('held');
 });
 
 test('two calls for the same regions are merged', () => {

@@ -70,7 +70,7 @@ test('plain objects, classes and shared constants give the same verdicts and sta
         for (const result of runs) {
           expect(verdictsOf(result)).toEqual(verdictsOf(expected));
           expect(result.digest).toBe(runs[0].digest);
-          expect(codesOf(result)).toEqual(SHARED.includes(style) ? ['shared-state'] : []);
+          expect(codesOf(result)).toEqual([]);
         }
         const { trace } = runs[0];
         expect(lastStates(trace)).toEqual(states);
@@ -92,11 +92,6 @@ test('a run does not see what an earlier run has written to a constant', () => {
   const constant = init();
   const scenario = ticking((state) => state.list.push(1), { a: { init: () => ({ ...constant }) } });
   expect(run(scenario).digest).toBe(run(scenario).digest);
-});
-
-test('a shared object that cannot be copied is reported', () => {
-  const hidden = new Hidden();
-  expect(codesOf(run(scenarioOf(() => hidden)))).toEqual(['shared-state']);
 });
 
 test('a trace says that private fields are hidden, unless toJSON shows them', () => {

@@ -34,7 +34,7 @@ const CELLS = {
   Set: { create: () => new Set([7, 1]), read: (cell) => [...cell], write: (cell, n) => cell.delete(n) || cell.add(n) },
 };
 
-/** Returns what every node reads after each step, and the codes of the warnings. */
+/** Returns what every node reads after each step, and the codes of the mistakes. */
 function play({ read, write }, cellOf, steps, count = 3) {
   const world = newWorld();
   const actor = {
@@ -55,7 +55,7 @@ function play({ read, write }, cellOf, steps, count = 3) {
     drive(world, world.now + 1_000_000);
     return world.nodes.map(({ state }) => read(state.cell));
   });
-  const codes = world.guards.warnings().map(({ code }) => code);
+  const codes = world.guards.sharedState.mistakes().map(({ code }) => code);
   for (const cleanUp of world.cleanUps) cleanUp();
   return { reads, codes };
 }
@@ -89,7 +89,7 @@ test.each([
 test('a large constant does not carry a write across a crash', () => {
   const constant = large.create();
   const steps = [2, 'restart'].map((step) => [0, step]);
-  expect(play(large, () => constant, steps, 1)).toEqual({ reads: [[[1, 2]], [[1, 1]]], codes: ['shared-state'] });
+  expect(play(large, () => constant, steps, 1)).toEqual({ reads: [[[1, 2]], [[1, 1]]], codes: [] });
 });
 
 test('a shared instance with private fields keeps working after a public field changes', () => {
@@ -109,5 +109,5 @@ test('a buffer of the initial state may be transferred', () => {
   const constant = new ArrayBuffer(2);
   const kind = { read: (cell) => cell.byteLength, write: (cell) => structuredClone(cell, { transfer: [cell] }) };
   expect(play(kind, () => constant, [[0, 2]], 1)).toEqual({ reads: [[0]], codes: [] });
-  expect(play(kind, () => constant, [], 1).codes).toEqual(['shared-state']);
+  expect(play(kind, () => constant, [], 1).codes).toEqual([]);
 });

@@ -6,6 +6,7 @@ import { isEngineObject } from '../../sim/world/guards/engine-objects.ts';
 import { PayloadCopier } from '../../sim/world/guards/payload-copier.ts';
 import { hasPrivateFields, isInstance } from '../../sim/world/guards/user-objects.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
+import { acceptingKeys } from '../../harness/load/accepting.ts';
 
 class Box {
   constructor(inner) {
@@ -37,11 +38,8 @@ function play(init, steps = [], faults = []) {
     checks: () => [always('safe', () => true)],
     expect: holds(),
   });
-  const { actorWarnings = [] } = run(scenario, { faults });
-  const warnings = actorWarnings.map(
-    ({ subject, message }) => `${subject}${/not copied/.test(message) ? ' (not copied)' : ''}`,
-  );
-  return { seen, warnings };
+  const { actorWarnings = [] } = run(acceptingKeys(scenario, ['shared-state']), { faults });
+  return { seen, mistakes: actorWarnings.map(({ subject }) => subject) };
 }
 const push = (value) => (state) => (state.list.push(value), state.list.join());
 
@@ -53,7 +51,7 @@ test('each node continues from the first contents, and a later run starts from t
     ['c', push(3)],
     ['a', push(4)],
   ];
-  const expected = { seen: ['0,1', '0,2', '0,3', '0,1,4'], warnings: ['r: state.list'] };
+  const expected = { seen: ['0,1', '0,2', '0,3', '0,1,4'], mistakes: [] };
   expect([1, 2].map(() => play(() => ({ list }), steps))).toEqual([expected, expected]);
 });
 
@@ -65,7 +63,7 @@ test('a state that is shared as a whole is separated, with its cycles', () => {
     ['b', push(2)],
     ['b', (own) => own.self === own],
   ];
-  expect(play(() => state, steps)).toEqual({ seen: ['1', '2', true], warnings: ['r: state'] });
+  expect(play(() => state, steps)).toEqual({ seen: ['1', '2', true], mistakes: [] });
 });
 
 test('the node that has changed an object keeps it, even if it restores the contents', () => {
@@ -92,31 +90,31 @@ test('an object that nobody changes stays one object, beside one that is separat
     ['a', push(1)],
     ['b', (state) => state.constant === constant],
   ];
-  expect(play(() => ({ list, constant }), steps)).toEqual({ seen: ['1', true], warnings: ['r: state.list'] });
+  expect(play(() => ({ list, constant }), steps)).toEqual({ seen: ['1', true], mistakes: [] });
 });
 
 test.each([
-  ['an instance', () => new Box(1), (box) => ++box.inner, [2, 2], ''],
-  ['a date', () => new Date(1), (date) => date.setTime(+date + 1), [2, 2], ''],
-  ['private fields', () => new Secret(), (secret) => secret.next(), [1, 2], ' (not copied)'],
-  ['a weak map', () => [new WeakMap()], (list) => list.push(1), [2, 3], ' (not copied)'],
-])('a shared object with %s', (_, create, change, seen, suffix) => {
+  ['an instance', () => new Box(1), (box) => ++box.inner, [2, 2], []],
+  ['a date', () => new Date(1), (date) => date.setTime(+date + 1), [2, 2], []],
+  ['private fields', () => new Secret(), (secret) => secret.next(), [1, 2], []],
+  ['a weak map', () => [new WeakMap()], (list) => list.push(1), [2, 3], ['r: state.item']],
+])('a shared object with %s', (_, create, change, seen, mistakes) => {
   const item = create();
   const steps = ['a', 'b'].map((id) => [id, (state) => change(state.item)]);
-  expect(play(() => ({ item }), steps)).toEqual({ seen, warnings: [`r: state.item${suffix}`] });
+  expect(play(() => ({ item }), steps)).toEqual({ seen, mistakes });
 });
 
-test('a frozen instance and the inner instances of a library are not reported, but a record in an instance is', () => {
+test('a frozen instance and the inner instances of a library stay shared, but a record in an instance does not', () => {
   const frozen = Object.freeze(new Secret());
   const global = new Secret();
   const record = { n: 0 };
   const init = () => new Box({ frozen, library: new Box([global]), own: new Box(record) });
   const steps = ['a', 'b'].map((id) => [id, (state) => ++state.inner.own.inner.n]);
-  expect(play(init, steps)).toEqual({ seen: [1, 1], warnings: ['r: state.inner.own.inner'] });
+  expect(play(init, steps)).toEqual({ seen: [1, 1], mistakes: [] });
 });
 
 test.each([[1], [undefined]])('the state %j has nothing to share', (state) => {
-  expect(play(() => state).warnings).toEqual([]);
+  expect(play(() => state).mistakes).toEqual([]);
 });
 
 test('the parts of a context belong to the engine', () => {

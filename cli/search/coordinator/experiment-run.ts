@@ -4,7 +4,7 @@
  * busy with them until they are done or must stop.
  */
 import { setMaxListeners } from 'node:events';
-import type { Warning } from '../../../sim/base/warning.ts';
+import type { Warning } from '../../../sim/base/diagnostics/warning.ts';
 import { canonicalJson, type Finding } from '../../../sim/index.ts';
 import {
   ownsBatch,

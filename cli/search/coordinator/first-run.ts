@@ -9,6 +9,7 @@ import { printable } from '../../../explain/base/printable.ts';
 import { counted } from '../../../explain/base/quantity.ts';
 import { truncatedList } from '../../../reports/search/brief-lists.ts';
 import { sessionLines, sessionsHeadline } from '../../../reports/summary/sessions.ts';
+import { isSetUpGap } from '../../../sim/check/core/set-up-problems.ts';
 import { resolveLimits } from '../../../sim/faults/nemesis/limits.ts';
 import { ConfigError, nemesisOf } from '../../../sim/index.ts';
 import type { SessionSummary } from '../../../sim/run/session-summary.ts';
@@ -35,16 +36,21 @@ function reportOf(run: FirstRun, { one }: SearchPlan): string[] {
   const { verdicts, sessions = [], diagnostics } = run;
   const next = one.compose && nextStepLine(one.compose, run, dirname(one.file ?? ''));
   const problems = setUpProblemsOf(run).map(({ message }) => message);
-  const isTested =
-    sessions.some(({ mostReached }) => mostReached > 0) || verdicts.some(({ status }) => status === 'violated');
+  // If every request gets a server error, the set-up is the likely cause.
+  const hasFinding = verdicts.some(
+    ({ status, witness }) => status === 'violated' && witness?.facts?.['kind'] !== 'server error',
+  );
+  const isTested = hasFinding || sessions.some(({ mostReached }) => mostReached > 0);
   // The user decides from this line whether to wait for the search or to improve the load first.
   const headlines = isTested ? sessions.map((load) => printable(`Without faults, ${sessionsHeadline(load)}`)) : [];
   if (next === undefined) return headlines;
   if (problems.length === 0 || isTested) return [...headlines, next];
   const requests = sessionLines(sessions.filter((load) => load.sessions > 0));
-  const lines = [...problems, ...diagnostics.map(({ message }) => message), ...requests].map(
-    (line) => `  ${printable(line)}`,
-  );
+  const lines = [
+    ...problems,
+    ...[...verdicts.filter(isSetUpGap), ...diagnostics].map(({ message }) => message),
+    ...requests,
+  ].map((line) => `  ${printable(line)}`);
   throw new Exit(
     ExitCode.undecided,
     ['nothing was searched, because the project does not work without faults', ...lines, next].join('\n'),
@@ -69,17 +75,16 @@ function withoutFollowedAdvice(run: FirstRun, ownRoutes: readonly string[]): Fir
 
 function explorationOf(run: FirstRun, plan: SearchPlan): Exploration {
   const { seed } = plan.one.scenario;
-  const routeWarnings = run.routeWarnings?.map((warning) => ({
-    ...warning,
-    index: 0,
-    isExplored: true as const,
-    seed,
-  }));
+  const gaps = run.verdicts
+    .filter(isSetUpGap)
+    .map(({ type, scope = '', message }) => ({ code: type, subject: scope, message }));
+  const problems = [...(run.routeWarnings ?? []), ...gaps];
+  const routeWarnings = problems.map((one) => ({ ...one, index: 0, isExplored: true as const, seed }));
   return {
     text: sequenceFileText(run.explored ?? []),
     discovered: run.explored?.[0]?.discovered,
     lines: reportOf(run, plan),
-    coverage: { ...(run.sessions && { sessions: run.sessions }), ...(routeWarnings && { routeWarnings }) },
+    coverage: { ...(run.sessions && { sessions: run.sessions }), ...(problems.length > 0 && { routeWarnings }) },
   };
 }
 

@@ -1,7 +1,7 @@
 /** Performs the steps of a measurement of tolerances (sim/search/tolerances.ts) with local workers. */
 import type { SearchProgressInfo } from '../../../reports/index.ts';
 import { amountText, TIMING_NAMES } from '../../../reports/search/timing-texts.ts';
-import type { Warning } from '../../../sim/base/warning.ts';
+import type { Warning } from '../../../sim/base/diagnostics/warning.ts';
 import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import type { ToleranceSearch, ToleranceStep } from '../../../sim/search/tolerances.ts';
 import { LostWorker } from '../../host/watchdog.ts';

@@ -1,5 +1,5 @@
 /** Reads the warnings that a project accepts. The parser is loaded only if it has such a file. */
-import type { WarningPolicy } from '../../../sim/base/warning.ts';
+import type { WarningPolicy } from '../../../sim/base/diagnostics/warning.ts';
 import type { Owner } from '../../../harness/load/known-file.ts';
 import { findKnownFile } from '../../../harness/load/known-path.ts';
 

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { searchFormats, type SearchFormats } from '../../../reports/search/formats.ts';
 import { searchOutline } from '../../../reports/search/search-outline.ts';
-import type { Warning, WarningPolicy } from '../../../sim/base/warning.ts';
+import type { Warning, WarningPolicy } from '../../../sim/base/diagnostics/warning.ts';
 import { withMismatches } from '../../../sim/search/known/mismatch.ts';
 import type { SearchEntry } from '../../../reports/index.ts';
 import { parseReporter } from '../../args/parse-reporter.ts';

@@ -61,7 +61,6 @@ import {
 } from '../base/search-task.ts';
 import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
 import type { Heartbeat } from '../../host/watchdog.ts';
-import { forgetLocatedWarnings, withLocatedWarnings } from './route-warnings.ts';
 import { sequencesFor } from '../../../sim/search/strategies/choose-sequences.ts';
 import { CALLER, IS_REUSED } from '../../host/caller.ts';
 import { DivergenceWatch } from '../../../harness/search/divergence-watch.ts';
@@ -142,7 +141,6 @@ const shared = IS_REUSED ? new SharedObjects() : undefined;
 
 function reset(): Reset {
   scenario = search = watch = undefined;
-  forgetLocatedWarnings();
   return { isReusable: shared?.reset() === true };
 }
 
@@ -250,7 +248,7 @@ function outcomeAt(space: SearchSpace, index: number): TriagedOutcome {
       publish(faults);
     },
   });
-  return { ...outcome, coverage: withLocatedWarnings(outcome, space).coverage };
+  return outcome;
 }
 
 function lookInto(loaded: Scenario, request: InvestigationRequest): Investigation {

@@ -28,7 +28,24 @@ export function timeoutFor(sizes: readonly Size[]): number | undefined {
   return seconds > 1 ? 1_000 * seconds : undefined;
 }
 
-export function componentLines(service: Service, sizing: Sizing, isBalanced: boolean): readonly string[] {
+/** How requests arrive at a service. */
+export interface Arrival {
+  readonly isBalanced: boolean;
+  readonly hasSeveralRoutes: boolean;
+}
+
+/** A request takes every route by a guess, which would otherwise repeat its effect. */
+const DEDUPLICATION: Partial<Record<Role, readonly [field: string, value: string]>> = {
+  mail: ['deduplication', 'yes'],
+  payments: ['idempotency keys', 'durable'],
+};
+
+function deduplicationLines({ role }: Service, { hasSeveralRoutes }: Arrival): readonly string[] {
+  const field = DEDUPLICATION[role];
+  return field && hasSeveralRoutes ? entry(...field, 'guess: several routes lead here, with one effect') : [];
+}
+
+export function componentLines(service: Service, sizing: Sizing, arrival: Arrival): readonly string[] {
   const type =
     service.balances === undefined
       ? (logTypeOf(service) ?? clusterTypeOf(service) ?? TYPES[service.role] ?? 'server')
@@ -36,7 +53,7 @@ export function componentLines(service: Service, sizing: Sizing, isBalanced: boo
   const size = sizing.of(service);
   const fields =
     type === 'server'
-      ? serverFields(service, size, isBalanced)
+      ? serverFields(service, size, arrival.isBalanced)
       : type === 'load balancer'
         ? balancerFields(service, sizing)
         : (logFields(service, sizing) ?? otherFields(service, size));
@@ -44,7 +61,13 @@ export function componentLines(service: Service, sizing: Sizing, isBalanced: boo
   return [
     ...service.guesses.slice(0, 6).map((guess) => comment(`guess: ${guess}`, 140)),
     `${name}:${name === workload.name ? '' : ` ${comment(`renamed from ${workload.name}`, 100)}`}`,
-    ...indented([...entry('type', type), ...fields, ...callLines(service, sizing), ...endpointLines(size)]),
+    ...indented([
+      ...entry('type', type),
+      ...fields,
+      ...deduplicationLines(service, arrival),
+      ...callLines(service, sizing),
+      ...endpointLines(size),
+    ]),
   ];
 }
 

@@ -13,9 +13,14 @@ export function designText(graph: Graph, format: string, warnings: ReadonlySet<s
   const balanced = new Set(
     graph.services.filter(({ balances, calls }) => balances !== undefined && calls.size > 1).flatMap(calleesOf),
   );
+  const called = new Set<Service>();
+  const joins = graph.services.flatMap(calleesOf).filter((one) => called.has(one) || !called.add(one));
+  const joined = new Set(reachable(joins));
   const components = [
     ...[...graph.entries].map(([target, reason]) => clientLines(graph, target, reason, sizing)),
-    ...graph.services.map((one) => componentLines(one, sizing, balanced.has(one))),
+    ...graph.services.map((one) =>
+      componentLines(one, sizing, { isBalanced: balanced.has(one), hasSeveralRoutes: joined.has(one) }),
+    ),
   ];
   const omitted = [...groupBy(graph.omitted, ([, reason]) => [reason])].slice(0, MAX_WARNINGS);
   const slowest = Math.max(...[...graph.entries.keys()].map((one) => sizing.of(one).slowest));

@@ -136,7 +136,7 @@ export class Generator {
       abandon();
     });
     const observed = thread.machine.observer?.beganOperation(id);
-    const abandon = guarded(thread, () => call.send(done));
+    const abandon = guarded(thread, () => call.send(done, id));
     observed?.detach();
   }
 

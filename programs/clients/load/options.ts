@@ -101,7 +101,7 @@ export const LOAD_OPTIONS: OptionFields<LoadOptions> = {
 export interface Call {
   readonly invocation: Invocation;
   /** Sends the request and returns a function that abandons it. Only the first call of `done` counts. */
-  send(done: (ending: Ending, output?: unknown) => void): () => void;
+  send(done: (ending: Ending, output?: unknown) => void, operation: number): () => void;
 }
 
 /** Returns request number `n`. The numbers from `random` depend only on the seed and `n`. */

@@ -1,5 +1,5 @@
 /** Checks that the requests of a load generator succeed again after the faults, and keep succeeding. */
-import { undecided, unevaluated } from '../../../sim/base/undecided.ts';
+import { undecided, unevaluated } from '../../../sim/base/diagnostics/undecided.ts';
 import {
   checkOptions,
   clientNodeOf,

@@ -79,6 +79,10 @@ export function sessionLogsOf(world: object): SessionLog[] {
   return logs.get(world) as SessionLog[];
 }
 
+/** Two load generators can use the same path on different services. */
+export const routeOf = ({ url, request }: Exchange): string =>
+  `${url.hostname.replace(/-\d+$/, '')}:${url.port} ${request.route}`;
+
 /** Whether a request may change data. `writeRoutesOf` selects the writes that are the application's own. */
 export const isWrite = ({ method, graphql }: Pick<SessionRequest, 'method' | 'graphql'>): boolean =>
   graphql !== 'query' && !/^(GET|HEAD|OPTIONS)$/i.test(method);

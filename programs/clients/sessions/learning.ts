@@ -1,5 +1,5 @@
 /** Connects the sessions of a load with the discovery of its routes and fields. */
-import { warning, type Warning } from '../../../sim/base/warning.ts';
+import { warning, type Warning } from '../../../sim/base/diagnostics/warning.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
 import { withDiscovered } from '../discovery/discovered-api.ts';
 import { Discovery } from '../discovery/discovery.ts';

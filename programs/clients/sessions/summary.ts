@@ -1,7 +1,7 @@
 /** Reports which operations the sessions reached, why the others failed, and what would help. */
 import { isRecord } from '../../../sim/base/objects.ts';
 import { truncate } from '../../../sim/base/text.ts';
-import { warning } from '../../../sim/base/warning.ts';
+import { warning } from '../../../sim/base/diagnostics/warning.ts';
 import { SET_UP_PROBLEMS, type ReportsSetUp, type SetUpProblems } from '../../../sim/check/core/set-up-problems.ts';
 import { SESSION_SUMMARY } from '../../../sim/run/session-summary.ts';
 import type { ReportsSessions, RouteSummary, SessionSummary } from '../../../sim/run/session-summary.ts';

@@ -1,5 +1,5 @@
 /** Explains why the target of a load generator never accepted a connection. */
-import { asWarning } from '../../../sim/base/warning.ts';
+import { asWarning } from '../../../sim/base/diagnostics/warning.ts';
 import { SET_UP_PROBLEMS, type ReportsSetUp, type Verdict, type World } from '../../../sim/internal.ts';
 import { CANNOT_RUN } from '../../os/base/refusals.ts';
 import type { ProgramState } from '../../os/machine/state.ts';

@@ -1,5 +1,5 @@
 /** The g-counter and pn-counter workloads: an eventually consistent counter, of which only final reads are checked. */
-import { unevaluated } from '../../../sim/base/undecided.ts';
+import { unevaluated } from '../../../sim/base/diagnostics/undecided.ts';
 import type { Operation } from '../../../sim/index.ts';
 import { toPlain } from '../protocol/json.ts';
 import { integer } from '../protocol/schema.ts';

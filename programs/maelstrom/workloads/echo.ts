@@ -1,5 +1,5 @@
 /** The echo workload: a node returns each payload unchanged. */
-import { unevaluated } from '../../../sim/base/undecided.ts';
+import { unevaluated } from '../../../sim/base/diagnostics/undecided.ts';
 import { NEVER, type RunView } from '../../../sim/index.ts';
 import { toPlain } from '../protocol/json.ts';
 import { anyValue } from '../protocol/schema.ts';

@@ -5,7 +5,7 @@
  * uncommitted and read committed need no search: any order of whole transactions will do in which each follows those
  * that it depends on.
  */
-import { unevaluated } from '../../../sim/base/undecided.ts';
+import { unevaluated } from '../../../sim/base/diagnostics/undecided.ts';
 import {
   checkTransactions,
   isolation,

@@ -4,7 +4,7 @@
  * Offsets may be sparse, polls may be stale, and committed offsets are not checked. Every operation has one step, so the
  * only dependency cycle is a poll that returns a message before it is sent.
  */
-import { unevaluated } from '../../../sim/base/undecided.ts';
+import { unevaluated } from '../../../sim/base/diagnostics/undecided.ts';
 import { canonicalJson, type Check, type Micros, type Operation } from '../../../sim/index.ts';
 import { plural } from '../../../sim/base/text.ts';
 import { describe, held, historyCheck, show, succeeded, violated } from './history-check.ts';

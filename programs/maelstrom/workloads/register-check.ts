@@ -5,6 +5,8 @@
 import { linearizable, register, type Check, type Operation, type Verdict, type Witness } from '../../../sim/index.ts';
 import { describe, historyCheck, show } from './history-check.ts';
 
+/** Maelstrom's checker ignores a rejected `cas` like any other failure. */
+const AS_IN_MAELSTROM = { failedCasObserves: false };
 /** Each indefinite operation can double the checker's search. */
 const MAX_SUSPECTS = 6;
 /** The errors of a `cas` that has been evaluated. Most histories have many. */
@@ -29,7 +31,7 @@ function failuresBehind(culprit: Operation, operations: readonly Operation[]): r
       if (suspects.includes(op)) return assume(op);
       return op.outcome === 'ok' && op.completed > culprit.completed ? asIndefinite(op) : op;
     });
-    return suspects.length > 0 && register().decide(history).status === 'held';
+    return suspects.length > 0 && register(AS_IN_MAELSTROM).decide(history).status === 'held';
   };
   const latest = (some: readonly Operation[]): Operation[] => some.slice(-MAX_SUSPECTS);
   const fits = (op: Operation): boolean => writtenBy(op) === observedBy(culprit);
@@ -65,7 +67,7 @@ function withFailures(verdict: Verdict, witness: Witness, failures: readonly Ope
 }
 
 export function registerCheck(): Check {
-  const check = linearizable(register(), { name: 'linearizable' });
+  const check = linearizable(register(AS_IN_MAELSTROM), { name: 'linearizable' });
   return historyCheck(check.name, check.promise, (view) => {
     const verdict = check.begin(view).finish();
     const { status, witness } = verdict;

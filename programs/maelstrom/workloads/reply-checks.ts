@@ -1,5 +1,5 @@
 /** The checks that every workload has. */
-import { unevaluated } from '../../../sim/base/undecided.ts';
+import { unevaluated } from '../../../sim/base/diagnostics/undecided.ts';
 import type { Check, Operation } from '../../../sim/index.ts';
 import { plural } from '../../../sim/base/text.ts';
 import { describe, held, historyCheck, violated, type Finding } from './history-check.ts';

@@ -6,7 +6,7 @@
  * value *lost* if the read that started last lacks it. The final reads start together in an arbitrary order, so here a
  * value is lost if any of them lacks it.
  */
-import { unevaluated } from '../../../sim/base/undecided.ts';
+import { unevaluated } from '../../../sim/base/diagnostics/undecided.ts';
 import { instantText, type Check, type Micros, type Operation } from '../../../sim/index.ts';
 import { plural } from '../../../sim/base/text.ts';
 import { describe, held, historyCheck, show, succeeded, violated } from './history-check.ts';

@@ -3,7 +3,7 @@
  * numbers take them from the machine's seeded stream instead, and no job uses the host's thread pool.
  */
 import { noteHmacKey } from '../../os/base/signing-secrets.ts';
-import { recordedRefusal, refusal } from '../runtime/unsupported.ts';
+import { refusal } from '../runtime/unsupported.ts';
 import { derivedKey } from '../../os/passwords/derived-keys.ts';
 import { arrayBufferOf, bytesOf, integerOf, viewOf, type Bytes } from './integers.ts';
 import { jobClass, nativeJob, type CryptoHost, type Job } from './jobs.ts';
@@ -55,7 +55,7 @@ function otherJob(name: string): Job {
   return () => {
     const instead =
       name === 'KEMEncapsulateJob' ? 'agree on the key with crypto.diffieHellman' : 'use another algorithm';
-    throw recordedRefusal(`the crypto operation ${name.slice(0, -'Job'.length)}`, instead);
+    throw refusal(`the crypto operation ${name.slice(0, -'Job'.length)}`, instead);
   };
 }
 

@@ -3,7 +3,7 @@
  * options and encodes the algorithm's parameters. Only its secret is replaced.
  */
 import { encode, TAG } from '../../os/tls/der.ts';
-import { recordedRefusal, refusal } from '../runtime/unsupported.ts';
+import { refusal } from '../runtime/unsupported.ts';
 import { multiplyBase, orderOf } from './curves.ts';
 import { integer, integerAt, sequence } from './key-fields.ts';
 import { byteLength, bytesOf, gcd, inverse, power, type Bytes } from './integers.ts';
@@ -85,7 +85,7 @@ const octets: KeyGenerator = (source, template, id: number | string) => {
   const { EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448 } = native();
   const ids: readonly unknown[] = [EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448];
   if (!ids.includes(id) && !/^(ed|x)(25519|448)$/i.test(String(id)))
-    throw recordedRefusal('generating a post-quantum key', 'generate it in advance and read it from a file');
+    throw refusal('generating a post-quantum key', 'generate it in advance and read it from a file');
   const { algorithm, secret } = partsOf(template(id));
   return keyFromParts(algorithm.whole, encode(TAG.octets, randomBytes(source, secret.body.length)));
 };

@@ -6,6 +6,7 @@ import { compileFunction, runInThisContext } from 'node:vm';
 import { withoutBom } from '../project/file-view.ts';
 import { conditionsFor } from '../project/resolver.ts';
 import { watchAssignments } from '../realm/assignments.ts';
+import { endLoading } from '../runtime/probes.ts';
 import { addonRefusal } from '../runtime/unsupported.ts';
 import { forDebugger } from './debugger-maps.ts';
 import { importFromCurrent } from './dynamic-import.ts';
@@ -59,8 +60,12 @@ export function addEvaluation(Class: ModuleClass, loading: Loading): void {
     this.paths = Class._nodeModulePaths(dirname(file));
     thread.hasLoaded = true;
     sources.uses(file);
-    Class._extensions[extensionOf(file, Class)]?.(this, file);
-    this.loaded = true;
+    try {
+      Class._extensions[extensionOf(file, Class)]?.(this, file);
+      this.loaded = true;
+    } finally {
+      endLoading(thread, this.parent?.filename, !this.loaded);
+    }
     const replacement = loading.hookFor(file)?.loaded(this.exports);
     if (replacement !== undefined) this.exports = replacement;
     thread.observer?.loaded(file, this.exports);

@@ -5,6 +5,7 @@
 import { pathToFileURL } from '../../os/base/file-urls.ts';
 import { cached, nodeError } from '../project/file-view.ts';
 import { conditionsFor } from '../project/resolver.ts';
+import { endLoading } from '../runtime/probes.ts';
 import type { Attributes } from './dynamic-import.ts';
 import { defaultLoad, defaultResolve, translate } from './es-translation.ts';
 import type { HookChain, HookContext, Loaded, Resolved } from './hooks.ts';
@@ -64,7 +65,9 @@ export class EsModules {
     if (isHooked) await this.fetchGraph(module, new Set());
     this.link(module, false);
     this.loading.thread.hasLoaded = true;
-    await cached(this.evaluations, module, () => module.evaluate());
+    const evaluation = cached(this.evaluations, module, () => module.evaluate());
+    endLoading(this.loading.thread, parent, module.status === 'errored');
+    await evaluation;
     return module;
   }
 

@@ -2,6 +2,7 @@
 import { wordList } from '../../../sim/base/word-list.ts';
 import { reusableModule } from '../library/reusable.ts';
 import { modulesBelow } from '../realm/internals.ts';
+import { noteFetch } from '../runtime/probes.ts';
 import { lazyGlobal, type Exports, type Feature, type Thread } from '../runtime/thread.ts';
 import { dnsBinding } from './dns-binding.ts';
 import { httpBinding } from './http-binding.ts';
@@ -66,6 +67,7 @@ export function networkFeature(thread: Thread, stack: NetworkStack): Feature {
       // undici is loaded on first use, because that takes as long as loading everything else.
       for (const name of FROM_UNDICI) lazyGlobal(thread, name, () => undici(name));
       thread.globals['fetch'] = function fetch(input: unknown, init: unknown = undefined): unknown {
+        noteFetch(thread, input);
         return (undici('fetch') as (...args: unknown[]) => unknown)(input, init);
       };
     },

@@ -7,7 +7,7 @@ import type * as Stream from 'node:stream';
 import { sharedModule } from '../realm/turn.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 import { packagesOnStack } from '../runtime/culprit.ts';
-import { recordedRefusal, refusal } from '../runtime/unsupported.ts';
+import { refusal, refusalBy } from '../runtime/unsupported.ts';
 import { uv } from '../../os/base/linux.ts';
 
 interface SpawnOptions {
@@ -19,12 +19,11 @@ interface SpawnOptions {
 function spawnError({ file, args }: SpawnOptions): Error {
   const instead = 'run that program on a machine of its own, or turn off the feature that starts it';
   // A package such as stripe only asks for the system's name to describe its client, and works without it.
-  const isProbe = /^(?:\S+ -c )?uname(?: -\w+)*$/.test(args.join(' ')) && packagesOnStack().length > 0;
-  const errorOf = isProbe ? refusal : recordedRefusal;
-  return Object.assign(errorOf(`the child process \`${args.join(' ')}\``, instead), {
-    path: file,
-    spawnargs: args.slice(1),
-  });
+  const packages = packagesOnStack();
+  const isProbe = /^(?:\S+ -c )?uname(?: -\w+)*$/.test(args.join(' ')) && packages.length > 0;
+  const what = `the child process \`${args.join(' ')}\``;
+  const error = isProbe ? refusalBy(packages, what, instead) : refusal(what, instead, packages);
+  return Object.assign(error, { path: file, spawnargs: args.slice(1) });
 }
 
 const emitterOf = (thread: Thread): typeof EventEmitter => thread.library('events') as unknown as typeof EventEmitter;
@@ -99,7 +98,7 @@ function makeCluster(thread: Thread): object {
     fork(): never {
       const instead =
         "turn off the program's cluster mode or make the worker's file `main`, with one machine per worker";
-      throw recordedRefusal('cluster.fork', instead);
+      throw refusal('cluster.fork', instead);
     },
   });
   return cluster;

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { bindingOf } from '../realm/internals.ts';
 import { sharedModule } from '../realm/turn.ts';
 import type { ProcessObject, Thread } from '../runtime/thread.ts';
-import { recordedRefusal, refusal } from '../runtime/unsupported.ts';
+import { refusal } from '../runtime/unsupported.ts';
 import { activeResources, makeReport } from './diagnostics.ts';
 import { makeEnv } from './env.ts';
 import { kill, PARENT_PID, stateOf } from './methods-binding.ts';
@@ -172,7 +172,7 @@ function otherMethods(thread: Thread): object {
     },
     binding: (name: string) => processBinding(thread, name),
     dlopen(): never {
-      throw recordedRefusal('a native addon', 'use a JavaScript or WebAssembly version');
+      throw refusal('a native addon', 'use a JavaScript or WebAssembly version');
     },
   };
 }

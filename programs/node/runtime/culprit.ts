@@ -7,12 +7,6 @@ const MAX_FRAMES = 100;
 const INTERMEDIARIES =
   /^(?:bindings|node-gyp-build(?:-optional-packages)?|(?:@mapbox\/)?node-pre-gyp|(?:require|import)-in-the-middle|pirates|graceful-fs|cross-spawn|@opentelemetry\/instrumentation.*)$/;
 
-/** These addons only speed up or extend the packages that try to load them. */
-const OPTIONAL_ADDONS =
-  /^(?:@?(?:msgpackr|cbor)-extract(?:\/.*)?|bufferutil|utf-8-validate|cpu-features|ssh2|fsevents|dtrace-provider)$/;
-
-export const isOptionalAddon = (name: string): boolean => OPTIONAL_ADDONS.test(name);
-
 /** Advice by package. `alias` is a package with the same API. `orStub` is advice to which a stub is an alternative. */
 const ALTERNATIVES: Readonly<Record<string, string | { alias: string } | { orStub: string }>> = {
   bcrypt: { alias: 'bcryptjs' },
@@ -41,22 +35,33 @@ const ALTERNATIVES: Readonly<Record<string, string | { alias: string } | { orStu
 export const packageOf = (path: string): string | undefined =>
   /.*[/\\]node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(path)?.[1]?.replace('\\', '/');
 
-/** Returns the packages on the stack between the caller and the program's own code, innermost first. */
-export function packagesOnStack(): string[] {
+/** Returns the frames of packages between the caller and the program's own code, innermost first. */
+function packageFrames(): { readonly name: string; readonly site: NodeJS.CallSite }[] {
   const { stackTraceLimit, prepareStackTrace } = Error;
   Object.assign(Error, { stackTraceLimit: MAX_FRAMES, prepareStackTrace: (_: Error, sites: unknown) => sites });
   const sites: unknown = new Error().stack;
   Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-  const names = new Set<string>();
+  const frames = [];
   for (const site of Array.isArray(sites) ? (sites as NodeJS.CallSite[]) : []) {
     const file = site.getFileName() ?? '';
     if (file === '' || file.startsWith('node:') || isOwnCode(file)) continue;
     const name = packageOf(file);
     if (name === undefined) break;
-    if (!INTERMEDIARIES.test(name)) names.add(name);
+    frames.push({ name, site });
   }
-  return [...names];
+  return frames;
 }
+
+/** Returns the packages on the stack between the caller and the program's own code, innermost first. */
+export const packagesOnStack = (): string[] =>
+  [...new Set(packageFrames().map(({ name }) => name))].filter((name) => !INTERMEDIARIES.test(name));
+
+/** The code of a module is a function without a name that starts with the file. */
+const isModuleCode = (site: NodeJS.CallSite): boolean =>
+  !site.getFunctionName() && (site.getEnclosingLineNumber() ?? 0) <= 1 && (site.getEnclosingColumnNumber() ?? 0) <= 1;
+
+/** Returns the innermost package whose module is being evaluated, unless that has called the program's own code. */
+export const loadingPackage = (): string | undefined => packageFrames().find(({ site }) => isModuleCode(site))?.name;
 
 /** Returns what to do about a chain of packages, innermost first. `instead` is the advice for the feature itself. */
 export function adviceFor(packages: readonly string[], instead: string): string {

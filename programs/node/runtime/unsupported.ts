@@ -1,11 +1,13 @@
 /** Reports features that a simulated machine does not have. */
 import { basename } from 'node:path';
 import { currentMachine, sharedModule } from '../realm/turn.ts';
-import { adviceFor, isOptionalAddon, packageOf, packagesOnStack } from './culprit.ts';
+import { adviceFor, packageOf, packagesOnStack } from './culprit.ts';
+import { reportUnlessProbe } from './probes.ts';
 import type { Thread } from './thread.ts';
 import { CANNOT_RUN } from '../../os/base/refusals.ts';
 
-function refusalBy(packages: readonly string[], what: string, instead: string): Error {
+/** Creates the error for an unsupported feature, which names the package that used it and says what to do instead. */
+export function refusalBy(packages: readonly string[], what: string, instead: string): Error {
   const inner = packages[0];
   const outer = packages.at(-1);
   const user = inner === undefined ? '' : `, which the package ${inner} uses${inner === outer ? '' : ` for ${outer}`},`;
@@ -13,13 +15,15 @@ function refusalBy(packages: readonly string[], what: string, instead: string): 
   return Object.assign(new Error(message), { code: 'ERR_ORRERY_UNSUPPORTED' });
 }
 
-/** Creates the error for an unsupported feature, which names the package that used it and says what to do instead. */
-export const refusal = (what: string, instead: string): Error => refusalBy(packagesOnStack(), what, instead);
+function record(kind: 'refused' | 'lacksAddon', message: string): void {
+  const thread = currentMachine() as Thread | undefined;
+  if (thread !== undefined) reportUnlessProbe(thread, () => thread.machine[kind](message));
+}
 
-/** Like `refusal`, and records the error, because programs tend to catch those about addons and child processes. */
-export function recordedRefusal(what: string, instead: string, packages: readonly string[] = packagesOnStack()): Error {
+/** Creates that error and records it, because the program may catch it. */
+export function refusal(what: string, instead: string, packages: readonly string[] = packagesOnStack()): Error {
   const error = refusalBy(packages, what, instead);
-  if (!packages.some(isOptionalAddon)) (currentMachine() as Thread | undefined)?.machine.refused(error.message);
+  record('refused', error.message);
   return error;
 }
 
@@ -33,7 +37,7 @@ function packagesOfAddon(file: string): string[] {
 
 /** Creates the error for a native addon. A package can catch it and fall back to JavaScript. */
 export const addonRefusal = (file: string): Error =>
-  recordedRefusal(`the native addon ${basename(file)}`, NO_ADDON, packagesOfAddon(file));
+  refusal(`the native addon ${basename(file)}`, NO_ADDON, packagesOfAddon(file));
 
 /** Records that an addon has not been built, and returns advice to append to the error, which the program may catch. */
 export function addonAdvice(file: string, request: string = file): string {
@@ -41,7 +45,7 @@ export function addonAdvice(file: string, request: string = file): string {
   // The program's own addon has no package, so an alias must name the request.
   const instead = packages.length > 0 ? NO_ADDON : adviceFor([request], NO_ADDON);
   const { message } = refusalBy(packages, `the native addon ${basename(file)}`, instead);
-  if (!packages.some(isOptionalAddon)) (currentMachine() as Thread | undefined)?.machine.lacksAddon(message);
+  record('lacksAddon', message);
   return `; native addons ${CANNOT_RUN}: ${adviceFor(packages, instead)}`;
 }
 

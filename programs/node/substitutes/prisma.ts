@@ -5,7 +5,7 @@
 import type { EventEmitter } from 'node:events';
 import type * as Fs from 'node:fs';
 import type { Thread } from '../runtime/thread.ts';
-import { recordedRefusal } from '../runtime/unsupported.ts';
+import { refusal } from '../runtime/unsupported.ts';
 
 interface EngineConfig {
   readonly clientVersion: string;
@@ -80,7 +80,7 @@ export const prismaEngine =
     if (file === undefined) return;
     if (config.adapter === undefined && find(require, ADAPTER) === undefined) {
       const install = `run "npm install --save-dev ${ADAPTER}@${config.clientVersion}", so that Orrery can use the WebAssembly engine`;
-      throw recordedRefusal(
+      throw refusal(
         "Prisma's native query engine",
         `${install}, or generate the client with engineType = "client" and that adapter`,
         [],

@@ -1,7 +1,7 @@
 /** A stand-in for the addon of sharp. It recognises images and copies them, but neither decodes nor changes them. */
 import type * as Fs from 'node:fs';
 import type { Thread } from '../runtime/thread.ts';
-import { recordedRefusal } from '../runtime/unsupported.ts';
+import { refusal } from '../runtime/unsupported.ts';
 import { withCallback, type Callback } from './calls.ts';
 
 interface Options {
@@ -52,7 +52,7 @@ function read(fs: typeof Fs, { input: { file, buffer, rawWidth } }: Options): Im
 }
 
 function readPixels(): never {
-  throw recordedRefusal('reading the pixels of an image', 'use jimp', ['sharp']);
+  throw refusal('reading the pixels of an image', 'use jimp', ['sharp']);
 }
 
 const media = (): object => ({ file: true, buffer: true, stream: true });

@@ -4,15 +4,9 @@ import type { CallLog } from '../../../sim/trace/call-log.ts';
 
 /** Limits the code that gets source lines, because capturing stacks takes most of the time. */
 export interface StackFocus {
-  /** Only the handlers of these operations capture stacks. */
-  readonly operations?: ReadonlySet<number>;
   /** No stack is captured after this time. */
   readonly until?: Micros;
 }
-
-export const focusOn = (warnings: RunResult['routeWarnings'] = []): StackFocus => ({
-  operations: new Set(warnings.flatMap(({ source }) => source.operations ?? [])),
-});
 
 /** `machines` sets `log` if it finds its world here. */
 interface CallLogRequest {

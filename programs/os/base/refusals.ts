@@ -14,3 +14,9 @@ export function refusalIn(text: string): string | undefined {
   const line = text.split('\n').find((one) => one.includes(CANNOT_RUN));
   return line?.replace(/^\s*(?:Caused by: )?(?:Error: )?/, '');
 }
+
+/** Names the feature of such an error in a way that is the same for each use. Of a child process, that is its program. */
+export function refusedFeature(error: string): string {
+  const [, program] = /^the child process `(?:\S+ -c )?([^\s`]+)/.exec(error) ?? [];
+  return program ?? (error.split(/, which the package | cannot run in /)[0] as string);
+}

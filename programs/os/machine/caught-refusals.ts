@@ -2,10 +2,18 @@
  * Decides whether a program has ended because Orrery rejected an addon or a child process, although it caught the error.
  * Many packages only probe for these, so a rejection does not explain the failure of a program that had carried on.
  */
+import { diagnostic, type Diagnostic } from '../../../sim/base/diagnostics/diagnostic.ts';
 import type { Micros } from '../../../sim/index.ts';
+import { refusedFeature } from '../base/refusals.ts';
 import { clipped, RECENT } from './exit-cause.ts';
 
 const MAX_REMEMBERED = 100;
+
+/** The code that follows the rejected call has not run, although the program has carried on. */
+export function refusalGap(machine: string, error: string): Diagnostic {
+  const message = `the program on ${machine} may behave differently in reality, because it got this error: ${error}`;
+  return { ...diagnostic('unsupported-feature', machine, message, { cause: refusedFeature(error) }), advice: error };
+}
 
 export class CaughtRefusals {
   /** The distinct rejections in all processes of the machine. */
@@ -24,7 +32,7 @@ export class CaughtRefusals {
     this.last = undefined;
   }
 
-  /** Keeps a message for the warnings, without blaming an exit or a failed request on it. */
+  /** Keeps a message for the gaps, without blaming an exit or a failed request on it. */
   remember(message: string): void {
     if (this.seen.size < MAX_REMEMBERED) this.seen.add(clipped(message));
   }

@@ -61,6 +61,8 @@ export interface MachineProcess {
   signal(name: string): void;
   /** Adds text to the standard input. */
   input(text: string): void;
+  /** Whether a package is looking up this host only to probe it. */
+  isProbing?(host: string): boolean;
   timeoutOf?(wait: Wait): TimeoutState;
   /** Frees the host's memory, when the machine has crashed or the run has ended. */
   release?(): void;

@@ -2,7 +2,8 @@
  * Connects a machine to its node, from one boot to the next crash. Segments are ordinary messages, the event loop is
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
-import { warning } from '../../../sim/base/warning.ts';
+import { exceptionFor } from '../../../sim/base/diagnostics/exceptions.ts';
+import { warning } from '../../../sim/base/diagnostics/warning.ts';
 import type { Context, NodeRef, Op, Signal, SimulationGap, World, SetUpProblems } from '../../../sim/internal.ts';
 import type { Storage } from '../files/storage.ts';
 import { programOperation, type Recorder } from '../base/recorder.ts';
@@ -13,7 +14,7 @@ import { PoolTiming } from '../base/pool-timing.ts';
 import type { Program } from '../base/program.ts';
 import type { Settings } from '../base/settings.ts';
 import { refusalIn } from '../base/refusals.ts';
-import { CaughtRefusals } from './caught-refusals.ts';
+import { CaughtRefusals, refusalGap } from './caught-refusals.ts';
 import { extendDigest } from './digest.ts';
 import { ExitLog } from './exit-log.ts';
 import type { Addresses, Host, OutputStream, Runtime } from './host.ts';
@@ -26,7 +27,7 @@ import { UnknownHosts } from './unknown-hosts.ts';
 /** All programs of one `machines()` call. */
 export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
-  readonly world: Pick<World, 'network' | 'now' | 'seed' | 'cleanUps' | 'named'>;
+  readonly world: Pick<World, 'network' | 'now' | 'seed' | 'cleanUps' | 'named' | 'exceptions'>;
   readonly programs: Readonly<Record<string, Program>>;
   readonly runtime: Runtime;
   readonly addresses: Addresses;
@@ -41,7 +42,6 @@ export interface ProgramWorld {
 
 export const WAKE = 'event loop';
 const LINES = 30;
-const MAX_REFUSAL_WARNINGS = 3;
 
 export class Incarnation implements Host {
   readonly name: string;
@@ -138,14 +138,10 @@ export class Incarnation implements Host {
   }
 
   get setUpProblems(): SetUpProblems {
-    const { warnings = [], onlyErrors } = this.unknownHosts.problemsOf(this.name);
+    const { warnings = [], onlyErrors } = this.unknownHosts.problemsOf(this.name, this.cluster.world.exceptions);
     const caught = [...this.refusals.seen]
       .filter((text) => this.gap?.reason.includes(text) !== true)
-      .slice(-MAX_REFUSAL_WARNINGS)
-      .map((advice) => {
-        const message = `the program on ${this.name} may behave differently in reality, because it got this error: ${advice}`;
-        return { ...warning('unsupported-feature', this.name, message), advice };
-      });
+      .map((text) => refusalGap(this.name, text));
     const substituted = [...this.substitutions].map((message) => warning('substitute', '', message));
     return { warnings: [...warnings, ...caught, ...substituted], onlyErrors };
   }
@@ -335,7 +331,8 @@ export class Incarnation implements Host {
     this.refusals.remember(message);
   }
   refused(message: string): void {
-    this.refusals.refused(message, this.now());
+    const isOptional = exceptionFor(this.cluster.world.exceptions, refusalGap(this.name, message)) === 'intended';
+    if (!isOptional) this.refusals.refused(message, this.now());
   }
   substituted(message: string): void {
     this.substitutions.add(message);
@@ -348,7 +345,7 @@ export class Incarnation implements Host {
     return !this.sessions.hasWithheld || this.machine.process?.isEvaluating !== true;
   }
   lookupFailed(name: string): void {
-    this.unknownHosts.lookedUp(name, this.now());
+    if (this.machine.process?.isProbing?.(name) !== true) this.unknownHosts.lookedUp(name, this.now());
   }
   exited(status: number): void {
     const { process, current, isInStep, network } = this.machine;

@@ -8,7 +8,7 @@ import { clientTable, imbalanceNotes, stalenessNote } from '../../summary/tables
 import { summariseLoad } from '../../summary/run-summary.ts';
 import { violationTime } from '../../../explain/facts/violation-time.ts';
 import { totalsPerBin } from '../../base/time-bins.ts';
-import { clientGroups, run, type RunResult, type Scenario } from '../../../sim/internal.ts';
+import { clientGroups, run, type RunResult, type Scenario, readParams } from '../../../sim/internal.ts';
 import type { Traffic } from '../../../sim/world/traffic.ts';
 import { dashboardOf, type DashboardData } from '../../dashboard/dashboard-data.ts';
 import { counterSeries } from '../../dashboard/resource-series.ts';
@@ -18,6 +18,7 @@ import { componentsOf } from '../../base/components.ts';
 import { boxesOf, type ComponentNodes } from '../../map/boxes.ts';
 import { buildMap, type MapData } from '../../map/map-data.ts';
 import { withUnits } from '../../../explain/base/quantity.ts';
+import { isSameData } from '../../../sim/base/same-data.ts';
 import { runWarnings } from '../../summary/warnings.ts';
 import type { CheckResult, Measurements, Outcome } from '../messages.ts';
 import { EJECTIONS, ejectionsCheck } from './balancers.ts';
@@ -29,8 +30,14 @@ import type { Choice } from './variants.ts';
 /** Runs one variant. Errors from `run` propagate. */
 export function outcomeOf(scenario: Scenario, { title, params }: Choice, report: (fraction: number) => void): Outcome {
   const ejections = new EjectionLog();
-  const observers = [ejectionsCheck(ejections), progressCheck(report)];
-  const watched: Scenario = { ...scenario, checks: (built) => [...scenario.checks(built).map(plotting), ...observers] };
+  const own = readParams(scenario.params, params);
+  const checks: Scenario['checks'] = (built) => {
+    // A repetition with other parameters, such as a longer one, must not add its ejections to the map.
+    const isShown = isSameData((built as { readonly params: unknown }).params, own);
+    const log = isShown ? ejections : new EjectionLog();
+    return [...scenario.checks(built).map(plotting), ejectionsCheck(log), progressCheck(report)];
+  };
+  const watched: Scenario = { ...scenario, checks };
   const result = run(watched, { seed: scenario.seed, params, traffic: { latency: true } });
   const components = boxesOf(componentsOf(result).filter(({ owner }) => owner === undefined));
   const traffic = result.traffic as Required<Traffic>;

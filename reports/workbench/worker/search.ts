@@ -2,7 +2,7 @@
  * Runs the library's fault search and shrinker on a design. A finding must fail again when its faults are written into
  * the design, so every run keeps the design's seed, load and nodes, and has only faults that YAML can state.
  */
-import { isAboutWork, onePerSubject } from '../../../sim/base/warning.ts';
+import { isAboutWork, onePerSubject } from '../../../sim/base/diagnostics/warning.ts';
 import {
   parseFault,
   run,

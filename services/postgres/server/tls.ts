@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { ServiceHost } from '../../../programs/hosting/host.ts';
-import { warning, type Warning } from '../../../sim/base/warning.ts';
+import { diagnostic, type Diagnostic } from '../../../sim/base/diagnostics/diagnostic.ts';
 
 const clientOf = (host: ServiceHost, socket: Socket): string => host.sessionOf(socket).replace(/:\w+$/, '');
 
@@ -24,11 +24,11 @@ export class TlsPolicy {
   }
 
   /** Names the clients that never continued without TLS. */
-  warnings(server: string): Warning[] {
+  warnings(server: string): Diagnostic[] {
     return [...this.#declined]
       .filter((client) => !this.#started.has(client))
       .map((client) =>
-        warning(
+        diagnostic(
           'tls-required',
           client,
           `${client} requires TLS, which ${server} offers only to Node programs. Connect with sslmode=disable`,

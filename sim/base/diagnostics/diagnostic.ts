@@ -1,9 +1,9 @@
 /**
  * Whatever Orrery notices beside the scenario's checks is a diagnostic, and its code makes it a violation, a gap or advice.
- * `run/judge.ts` turns the first two into verdicts, so only advice can stand beside a pass.
+ * `run/judge.ts` turns the first two into verdicts, so only advice can stand beside a pass. A run throws the fourth kind, an error.
  */
 import type { Micros } from '../time.ts';
-import type { Warning } from '../warning.ts';
+import type { Warning } from './warning.ts';
 import { OF_DESIGNS } from './of-designs.ts';
 import { OF_NODES } from './of-nodes.ts';
 import { OF_PROGRAMS } from './of-programs.ts';

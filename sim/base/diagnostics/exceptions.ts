@@ -2,7 +2,7 @@
 import { ConfigError } from '../errors.ts';
 import { hint } from '../nearest.ts';
 import { isRecord } from '../objects.ts';
-import { warningKey, type Warning } from '../warning.ts';
+import { warningKey, type Warning } from './warning.ts';
 import { DIAGNOSTIC_RULES, ruleOf } from './diagnostic.ts';
 
 type Identity = Parameters<typeof warningKey>[0];

@@ -1,15 +1,15 @@
 /** The diagnostics of actors and async nodes. */
-import { ADVICE, type DiagnosticRules } from './rule.ts';
+import { ADVICE, ERROR, type DiagnosticRules } from './rule.ts';
 
 export const OF_NODES = {
-  'unhandled-failure': ADVICE,
-  'unknown-transport': ADVICE,
+  'unhandled-failure': { severity: 'violation', check: 'no flow dies of an unhandled failure', kind: 'always' },
+  'host-async': { severity: 'gap', check: 'every callback runs' },
+  'host-random': { severity: 'gap', check: 'randomness follows the seed' },
+  'host-time': { severity: 'gap', check: 'clocks follow virtual time' },
+  'async-api': ERROR,
+  'missing-yield': ERROR,
+  'shared-state': ERROR,
+  'unknown-transport': ERROR,
   'shared-payload': ADVICE,
-  'shared-state': ADVICE,
   'private-fields': ADVICE,
-  'missing-yield': ADVICE,
-  'host-async': ADVICE,
-  'host-random': ADVICE,
-  'host-time': ADVICE,
-  'async-api': ADVICE,
 } as const satisfies DiagnosticRules;

@@ -15,6 +15,8 @@ interface GapRule {
   readonly check?: string;
   /** Set if another schedule can supply the evidence. A search is then undecided only if all its runs are. */
   readonly dependsOnSchedule?: true;
+  /** Set if the run may have simulated another system than the user meant. Its violations are then withheld. */
+  readonly withholdsViolations?: true;
 }
 
 /** It is printed as a warning, and changes no verdict. */
@@ -24,7 +26,13 @@ interface AdviceRule {
   readonly dependsOnIntent?: true;
 }
 
-export type DiagnosticRule = ViolationRule | GapRule | AdviceRule;
+/** It is a mistake in the scenario. The run throws it, so it reaches a result only if the project accepts it. */
+interface ErrorRule {
+  readonly severity: 'error';
+}
+
+export type DiagnosticRule = ViolationRule | GapRule | AdviceRule | ErrorRule;
 export type DiagnosticRules = Readonly<Record<string, DiagnosticRule>>;
 
 export const ADVICE = { severity: 'advice' } as const;
+export const ERROR = { severity: 'error' } as const;

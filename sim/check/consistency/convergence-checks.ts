@@ -1,7 +1,7 @@
 /** Scenario checks for eventual consistency and strong eventual consistency. */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
-import { undecided, unevaluated } from '../../base/undecided.ts';
+import { undecided, unevaluated } from '../../base/diagnostics/undecided.ts';
 import { clientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
 import { comparableJson } from '../../base/comparable.ts';

@@ -13,7 +13,7 @@ import { groupBy } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { plural, truncate } from '../../base/text.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import { undecided } from '../../base/undecided.ts';
+import { undecided } from '../../base/diagnostics/undecided.ts';
 import type { Operation } from '../../history/operation.ts';
 import { comparableJson, valueText } from '../../base/comparable.ts';
 import { firstValueDifference } from '../core/value-difference.ts';

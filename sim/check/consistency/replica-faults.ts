@@ -8,7 +8,7 @@
  */
 import { valueAt } from '../../base/collections.ts';
 import { durationText, instantText, type Micros } from '../../base/time.ts';
-import { undecided } from '../../base/undecided.ts';
+import { undecided } from '../../base/diagnostics/undecided.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import { disturbedLinks } from '../../faults/core/reach.ts';
 import { overAt } from '../../faults/core/schedule.ts';

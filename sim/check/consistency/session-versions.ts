@@ -31,7 +31,7 @@ export interface SessionReadOptions extends VersionOptions {
   readonly realTime?: boolean;
 }
 
-export const SESSION_READ_OPTIONS: OptionFields<SessionReadOptions> = { ...VERSION_OPTIONS, realTime: true };
+export const SESSION_READ_OPTIONS: OptionFields<SessionReadOptions> = { ...VERSION_OPTIONS, realTime: 'true or false' };
 
 /** A version of a key. */
 export interface Version {

@@ -2,7 +2,7 @@
 import { diagnostic, type Diagnostic } from '../../base/diagnostics/diagnostic.ts';
 import type { RunConditions } from '../../base/run-seed.ts';
 import type { Micros } from '../../base/time.ts';
-import { NOT_EVALUATED } from '../../base/undecided.ts';
+import { NOT_EVALUATED } from '../../base/diagnostics/undecided.ts';
 import { usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { World } from '../../world/world.ts';
 import type { Check, RunView } from './check.ts';

@@ -2,7 +2,7 @@
 import { typeAndScope } from '../../base/check-type.ts';
 import { checkError } from '../../base/guarded.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import type { Warning } from '../../base/warning.ts';
+import type { Warning } from '../../base/diagnostics/warning.ts';
 import type { History } from '../../history/history.ts';
 import { measureRun, type RunMeasurements } from './run-measurements.ts';
 import { unsentRequests, type UnsentRequests } from './unsent-requests.ts';
@@ -14,13 +14,13 @@ import { observedUnixMs } from '../../world/host/simulated-host.ts';
 import type { World } from '../../world/world.ts';
 import type { Observer } from '../../world/observer.ts';
 import type { Check, CheckRun, FaultlessRun, NodeView, RunView } from './check.ts';
-import { withCauses, type Disturbance } from './loss.ts';
+import { withCause, type Disturbance } from './loss.ts';
 import { DisruptionRecorder } from './disruptions.ts';
 import type { Forecasts } from './forecasts.ts';
 import { gapsIn } from './gaps.ts';
 import { notEvaluated } from './not-evaluated.ts';
 import { stateReads } from './state-reads.ts';
-import type { Rerun, Verdict } from './verdict.ts';
+import type { Rerun, Verdict, Witness } from './verdict.ts';
 import { beginCheck, validateVerdict } from './validation.ts';
 import { requireSynchronous } from '../../base/synchronous.ts';
 
@@ -34,7 +34,7 @@ export interface SteadyStateRules extends Forecasts {
   handled(node: NodeView): void;
   /** Tests the checks that held in a longer run, if this one may have ended too early. `rerun` returns no verdicts if it cannot. */
   confirmed(verdicts: readonly Verdict[], events: number, rerun: Rerun | undefined): readonly Verdict[];
-  /** Warns about each SLO that held on so few items that its budget is less than one of them. */
+  /** Returns the gaps that a longer run has not closed, and the misses that an SLO hides. */
   warnings(verdicts: readonly Verdict[]): readonly Warning[];
 }
 
@@ -49,6 +49,8 @@ function inCheck<A extends unknown[], R>(name: string | undefined, act: (...args
     }
   };
 }
+
+const asked = <T>(name: string, act: () => T): T => requireSynchronous(inCheck(name, act)(), `the check “${name}”`);
 
 function followerOf(history: History): RunView['follow'] {
   return (read) => {
@@ -101,6 +103,9 @@ class WorldView implements RunView {
   steadyState: RunView['steadyState'] = undefined;
   /** The name of the check whose `begin` is running, and which therefore owns new observers. */
   beginning: string | undefined = undefined;
+  /** The effects of the faults, once the run has ended. */
+  disturbances: readonly Disturbance[] = [];
+  private disruptions: DisruptionRecorder | undefined = undefined;
 
   constructor(world: World, span: RunSpan) {
     this.world = world;
@@ -153,6 +158,16 @@ class WorldView implements RunView {
     return Array.from(network.table.ends(), ([from, to]) => [(nodes[from] as Node).id, (nodes[to] as Node).id]);
   }
 
+  recordDisruptions(): void {
+    this.disruptions ??= new DisruptionRecorder(this.world);
+  }
+
+  withLossCause(witness: Witness): Witness {
+    const { disruptions, disturbances } = this;
+    if (disruptions === undefined || witness.lost === undefined) return witness;
+    return withCause(witness, this.operations, disruptions.all, disturbances);
+  }
+
   measurements(): RunMeasurements {
     return measureRun(this.world);
   }
@@ -201,21 +216,19 @@ class WorldView implements RunView {
 }
 
 export class CheckRunner implements Observer {
-  readonly view: RunView;
+  readonly view: WorldView;
   readonly steadyState: SteadyStateRules | undefined;
   private readonly world: World;
-  private readonly disruptions: DisruptionRecorder | undefined;
   private readonly checks: Check[];
   private readonly runs: CheckRun[];
+  private own: readonly Verdict[] | undefined = undefined;
   /** For each node index, the checks that watch the node. */
   private readonly watchers: Pick<CheckRun, 'handled'>[][] = [];
 
   constructor(world: World, span: RunSpan, checks: readonly Check[], steady?: (view: RunView) => SteadyStateRules) {
     this.world = world;
-    this.disruptions = checks.some(({ findsLosses }) => findsLosses === true)
-      ? new DisruptionRecorder(world)
-      : undefined;
     const view = new WorldView(world, span);
+    if (checks.some(({ findsLosses }) => findsLosses === true)) view.recordDisruptions();
     this.view = view;
     this.steadyState = steady?.(view);
     view.steadyState = this.steadyState;
@@ -282,26 +295,33 @@ export class CheckRunner implements Observer {
     return this.runs.flatMap((run) => (run.isViolated?.() === true ? run.finish() : []));
   }
 
+  /** Evaluates the checks after the last event. This part of `finish` starts no other run. */
+  conclude(): readonly Verdict[] {
+    const verdictOf = (check: Check, i: number): Verdict =>
+      validateVerdict(
+        asked(check.name, () => this.verdictOf(this.runs[i] as CheckRun, check)),
+        check.name,
+      );
+    return (this.own = this.world.finishChecks(() => this.checks.map(verdictOf)));
+  }
+
   /**
    * Returns the verdicts. `faults` describes the effects of the scheduled faults. `faultless` repeats the run without
    * faults, and returns undefined if that run aborts.
    */
   finish(faults: readonly Disturbance[], faultless: () => FaultlessRun | undefined): readonly Verdict[] {
     let other: FaultlessRun | undefined;
+    const own = this.own ?? this.conclude();
     const verdicts = this.runs.map((run, i) => {
       const { name, id = name, about } = this.checks[i] as Check;
       const fields = { id, ...typeAndScope({ check: name, id, ...about }) };
-      const asked = <T>(act: () => T): T => requireSynchronous(inCheck(name, act)(), `the check “${name}”`);
-      const verdict = validateVerdict(
-        asked(() => this.verdictOf(run, this.checks[i] as Check)),
-        name,
-      );
+      const verdict = own[i] as Verdict;
       if (verdict.status !== 'violated' || run.withoutFaults === undefined) return { ...verdict, ...fields };
       const without = (other ??= faultless());
-      return { ...((without && asked(() => run.withoutFaults?.(without))) ?? verdict), ...fields };
+      return { ...((without && asked(name, () => run.withoutFaults?.(without))) ?? verdict), ...fields };
     });
-    if (this.disruptions === undefined || verdicts.every(({ status }) => status !== 'violated')) return verdicts;
-    return withCauses(verdicts, this.world.history.operations, this.disruptions.all, faults);
+    this.view.disturbances = faults;
+    return verdicts.map((one) => (one.witness?.lost ? { ...one, witness: this.view.withLossCause(one.witness) } : one));
   }
 
   /** After a gap in the simulation, a check can throw on a state that a real system would never have had. */

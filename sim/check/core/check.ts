@@ -10,7 +10,7 @@ import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } 
 import type { Lifecycle } from '../../world/node.ts';
 import type { Forecasts } from './forecasts.ts';
 import type { RunMeasurements } from './run-measurements.ts';
-import type { Verdict } from './verdict.ts';
+import type { Verdict, Witness } from './verdict.ts';
 
 /** A check's view of a node. `state` is the live object: do not modify it or keep references into it. */
 export interface NodeView {
@@ -85,6 +85,16 @@ export interface RunView {
    * @internal
    */
   wantsPlots?: boolean;
+  /**
+   * Starts to record the crashes and failovers that `withLossCause` needs. A check sets `findsLosses` instead.
+   * @internal
+   */
+  recordDisruptions?(): void;
+  /**
+   * Adds the crash or failover that has caused the loss of a witness. Call it only when the checks have finished.
+   * @internal
+   */
+  withLossCause?(witness: Witness): Witness;
   /** Returns the node metrics and unsent requests as the result has them. Call it only when the run has ended. */
   measurements?(): RunMeasurements;
   /** Passes the events of every call to a node to `observer`, except those of control messages such as health checks. */

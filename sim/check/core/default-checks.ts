@@ -1,9 +1,9 @@
 /** Lets an actor supply checks that the scenario does not list. */
-import type { Warning } from '../../base/warning.ts';
+import type { Warning } from '../../base/diagnostics/warning.ts';
 import type { ExerciseRecord } from '../../trace/exercise-record.ts';
 import type { World } from '../../world/world.ts';
 import type { Check, FaultlessRun, RunView } from './check.ts';
-import type { CallReference, Verdict } from './verdict.ts';
+import type { Verdict } from './verdict.ts';
 
 /** Whether a known finding accepts a problem. */
 export type Novelty = 'new' | 'depends on faults' | 'known';
@@ -11,15 +11,15 @@ export type Novelty = 'new' | 'depends on faults' | 'known';
 /** The key under which the actors of programs and async nodes supply their default checks. */
 export const DEFAULT_CHECKS: unique symbol = Symbol.for('orrery.defaultChecks');
 
-/** A problem of an HTTP route that does not fail the run. */
+/** A problem of an HTTP route that orrery.known.yaml accepts, or that an exploration has found. */
 export interface RouteWarning {
-  readonly code: 'server-error' | 'partial-write' | 'lost-resource';
+  /** `server-error` or `lost-resource`. In a search, it can also be a gap of the exploration. */
+  readonly code: string;
   /** The route, such as `POST /users`. */
   readonly subject: string;
   readonly message: string;
-  readonly source: CallReference;
-  /** Set if only duplicates or made-up ids have caused it. */
-  readonly isProvoked?: true;
+  /** @internal In an exploration, the violated check and the names by which known findings refer to the problem. */
+  readonly violates?: { readonly check: string; readonly ways: readonly string[] };
 }
 
 /** The title of the default check of async nodes. */
@@ -28,20 +28,25 @@ export const NO_OPERATION_HANGS = 'no operation waits forever';
 /** Repeats the run without checks, and returns its world, unless it may not be repeated. `prepare` can make it continue after its end. */
 export type Extend = (prepare: (world: World) => void) => World | undefined;
 
+/** Work that is pending at the end of a run, and that a verdict has assumed to end. */
+export interface PendingWork {
+  /** Makes the run continue while the work is pending. */
+  follow(): void;
+  hasEnded(): boolean;
+}
+
 export interface DefaultChecks {
-  /** Called when the run ends. A violation that must not fail the run is added to `warnings` instead. */
-  finish(
-    view: RunView,
-    hasOwnChecks: boolean,
-    faultless: () => FaultlessRun | undefined,
-    extend: Extend,
-  ): readonly Verdict[];
+  /** Called when the run ends. */
+  finish(view: RunView, faultless: () => FaultlessRun | undefined, extend: Extend): readonly Verdict[];
+  /** `finish` may set it if the world `mayContinue`. */
+  readonly pendingWork?: PendingWork | undefined;
   /** Set if they do not check progress, so that the default recovery check is still needed. */
   readonly keepsRecoveryCheck?: boolean;
   /** The choices and events of an exercise. */
   readonly exercise?: ExerciseRecord | undefined;
+  /** The problems that orrery.known.yaml accepts. */
   readonly warnings: readonly Warning[];
-  /** The warnings whose messages differ between runs. A search counts them, and prints one example. */
+  /** The accepted problems whose messages differ between runs. A search counts them, and prints one example. */
   readonly workWarnings?: readonly Warning[];
   readonly routeWarnings: readonly RouteWarning[];
   /** A search with known findings sets `noveltyOf`. A check then prefers a new problem as its witness. */
@@ -75,7 +80,7 @@ export function defaultVerdicts(
   extend: Extend,
 ): Iterable<Verdict> {
   const verdicts = new Map<string, Verdict>();
-  for (const verdict of defaultChecksIn(world).flatMap((one) => one.finish(view, own.length > 0, faultless, extend)))
+  for (const verdict of defaultChecksIn(world).flatMap((one) => one.finish(view, faultless, extend)))
     if (verdicts.get(verdict.check)?.status !== 'violated') verdicts.set(verdict.check, verdict);
   for (const { name } of own) verdicts.delete(name);
   return verdicts.values();

@@ -1,3 +1,4 @@
+import type { Warning } from '../../base/diagnostics/warning.ts';
 import type { Objective } from '../../slo/metric-limit.ts';
 import type { SloEvidence } from './slo-course.ts';
 import type { Verdict } from './verdict.ts';
@@ -12,4 +13,6 @@ export interface Forecasts {
   ): Verdict;
   /** `gauges` are those of the run. */
   judgeMetric(held: Verdict, objective: Objective, gauges: readonly { scope: string; name: string }[]): Verdict;
+  /** Returns the gaps about backlogs, unless a longer run has none. An audit calls it with the verdicts of the checks. */
+  lasting(gaps: readonly Warning[], verdicts: readonly Verdict[]): readonly Warning[];
 }

@@ -1,7 +1,5 @@
 /** Withholds the verdicts of a run in which the simulation could not do what a real system would have done. */
-import { typeAndScope } from '../../base/check-type.ts';
 import { durationText, type Micros } from '../../base/time.ts';
-import { undecided } from '../../base/undecided.ts';
 import type { World } from '../../world/world.ts';
 import { unmetPrecondition, withheld } from './not-evaluated.ts';
 import type { Verdict } from './verdict.ts';
@@ -51,16 +49,4 @@ export function undecidedAfterGaps(verdicts: readonly Verdict[], world: World): 
     return { ...unmetPrecondition(node, 'is simulated faithfully', 'simulation-gap', message), gap: reason, witness };
   });
   return [...others, ...own];
-}
-
-/** Changes `held` to `undecided` if a callback did not run. A `sometimes` check has seen its case nevertheless. */
-export function undecidedIfCallbackDropped(verdicts: readonly Verdict[], { guards }: World): readonly Verdict[] {
-  const dropped = guards.droppedCallback();
-  if (dropped === undefined) return verdicts;
-  const message = `${dropped.message}. If it is harmless, accept the warning, or add harmlessCallbacks: ['${dropped.subject}'] to the scenario`;
-  return verdicts.map((verdict) => {
-    if (verdict.status !== 'held' || verdict.kind === 'sometimes') return verdict;
-    const { check, id = check, kind } = verdict;
-    return { check, id, kind, ...typeAndScope(verdict), ...undecided('dropped-callback', message) };
-  });
 }

@@ -5,7 +5,7 @@
 import { NEVER, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Disruption } from './disruptions.ts';
-import type { Verdict } from './verdict.ts';
+import type { Witness } from './verdict.ts';
 
 /** Describes operations that were acknowledged to clients but whose effects are missing. */
 export interface Loss {
@@ -71,22 +71,19 @@ export interface Disturbance {
   readonly effects: number;
 }
 
-/** Returns the verdicts with the cause added to each reported loss. */
-export function withCauses(
-  verdicts: readonly Verdict[],
+/** Returns the witness with the cause of the loss that it reports, if it reports one. */
+export function withCause(
+  witness: Witness,
   operations: readonly Operation[],
   disruptions: readonly Disruption[],
   faults: readonly Disturbance[],
-): readonly Verdict[] {
-  return verdicts.map((verdict) => {
-    const { witness } = verdict;
-    const lost = operations[witness?.lost?.operation ?? -1];
-    const stored = witness?.lost?.stored;
-    const by =
-      lost && causeOf(stored === undefined ? lost : { node: stored.node, completedAt: stored.at }, disruptions, faults);
-    if (witness?.lost === undefined || by === undefined) return verdict;
-    return { ...verdict, witness: { ...witness, lost: { ...witness.lost, by } } };
-  });
+): Witness {
+  const { lost } = witness;
+  const operation = operations[lost?.operation ?? -1];
+  if (lost === undefined || operation === undefined) return witness;
+  const { stored } = lost;
+  const by = causeOf(stored ? { node: stored.node, completedAt: stored.at } : operation, disruptions, faults);
+  return by === undefined ? witness : { ...witness, lost: { ...lost, by } };
 }
 
 function causeOf(

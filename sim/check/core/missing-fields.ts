@@ -48,7 +48,8 @@ function isAssignedBy(node: Node, { holder, field }: FieldRead): boolean {
   const classes = [holder.constructor, (node.state as object | undefined)?.constructor];
   const sources = [own, ...classes].flatMap((one) => sourcesIn(one, HANDLER_DEPTH));
   const assignment = new RegExp(`\\.${field}\\s*(\\+\\+|--|(\\?\\?|\\|\\||[-+])?=(?!=))`);
-  return [...sources, ...node.world.guards.fileCode].some((source) => assignment.test(source));
+  const inRecovery = new RegExp(`[{,]\\s*${field}\\s*[:,}]`).test(String(node.actor.spec.recover));
+  return inRecovery || [...sources, ...node.world.guards.fileCode].some((source) => assignment.test(source));
 }
 
 /** A key that the predicate has computed, or has in quotes, is an entry of a table. That may rightly be absent. */
@@ -57,9 +58,8 @@ function isNamedField(predicate: Predicate, { holder, field }: FieldRead): boole
   const source = String(predicate);
   if (new RegExp(`(?<![\\w$'"\`])${field}(?![\\w$'"\`])`).test(source)) return true;
   // The read is in a function that the predicate calls.
-  return (
-    !/[\w$)\].]\[/.test(source) && field.length > 3 && !/\d/.test(field) && hint(field, Object.keys(holder)) !== ''
-  );
+  const computesKey = /[\w$)\].]\[(?!\d+\])/.test(source);
+  return !computesKey && field.length > 3 && !/\d/.test(field) && hint(field, Object.keys(holder)) !== '';
 }
 
 function messageOn(node: Node, { path, holder, field }: FieldRead): string {

@@ -1,7 +1,7 @@
 /** Verdicts for checks that had nothing to evaluate. Such a check is undecided and never counts as held. */
 import { typeAndScope } from '../../base/check-type.ts';
 import { hint } from '../../base/nearest.ts';
-import { unevaluated, type UndecidedCode } from '../../base/undecided.ts';
+import { unevaluated, type UndecidedCode } from '../../base/diagnostics/undecided.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Verdict } from './verdict.ts';
 

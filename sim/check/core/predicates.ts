@@ -1,7 +1,7 @@
 /** Interprets the results of the predicates of coverage and liveness checks. */
 import { requireSynchronous } from '../../base/synchronous.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import { undecided } from '../../base/undecided.ts';
+import { undecided } from '../../base/diagnostics/undecided.ts';
 import type { Check, PredicateResult, RunView } from './check.ts';
 import type { Verdict } from './verdict.ts';
 

@@ -1,6 +1,8 @@
 /** Reports mistakes in a scenario's set-up, such as a missing table, that leave a part of the system untested. */
+import { exceptionFor } from '../../base/diagnostics/exceptions.ts';
+import { isGapOfPrograms } from '../../base/diagnostics/of-programs.ts';
 import type { Micros } from '../../base/time.ts';
-import { asWarning, distinctWarnings, type Warning } from '../../base/warning.ts';
+import { asWarning, distinctWarnings, type Warning } from '../../base/diagnostics/warning.ts';
 import type { World } from '../../world/world.ts';
 import { defaultChecksIn } from './default-checks.ts';
 import { gapsIn } from './gaps.ts';
@@ -38,11 +40,24 @@ const REACTION: Micros = 1_000_000;
 const problemsIn = ({ nodes }: Pick<World, 'nodes'>): readonly SetUpProblems[] =>
   nodes.flatMap(({ actor }) => (actor.spec as Partial<ReportsSetUp>)[SET_UP_PROBLEMS]?.() ?? []);
 
-/** Includes the violations of default checks that are only warnings. */
-export const setUpWarnings = (world: World): readonly Warning[] =>
-  distinctWarnings(
-    [...problemsIn(world), ...defaultChecksIn(world)].flatMap(({ warnings = [] }) => warnings.map(asWarning)),
+/** Returns whether a verdict is about a gap in the set-up of programs that no other schedule can close, such as an unknown host. */
+export const isSetUpGap = (verdict: Verdict): verdict is Verdict & { readonly type: string } =>
+  verdict.status === 'undecided' && verdict.unjudged !== true && isGapOfPrograms(verdict.type);
+
+/** Returns whether one of the nodes has responded only with errors, or has a gap that is not declared. */
+export const hasSetUpGap = (nodes: World['nodes'], { exceptions }: World): boolean =>
+  problemsIn({ nodes }).some(
+    ({ onlyErrors, warnings = [] }) =>
+      onlyErrors !== undefined ||
+      warnings.map(asWarning).some((one) => isGapOfPrograms(one.code) && !exceptionFor(exceptions, one)),
   );
+
+/** Returns the gaps and the advice about the set-up, the accepted problems of default checks, and the errors of pages. */
+export const setUpWarnings = (world: World): readonly Warning[] =>
+  distinctWarnings([
+    ...[...problemsIn(world), ...defaultChecksIn(world)].flatMap(({ warnings = [] }) => warnings.map(asWarning)),
+    ...world.pageErrors.values(),
+  ]);
 
 /**
  * Returns an undecided verdict for each component that answered only with errors. If a fault may be the cause, the

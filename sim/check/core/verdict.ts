@@ -1,6 +1,6 @@
 import type { Micros } from '../../base/time.ts';
-import type { UndecidedCode } from '../../base/undecided.ts';
-import type { Warning } from '../../base/warning.ts';
+import type { UndecidedCode } from '../../base/diagnostics/undecided.ts';
+import type { Warning } from '../../base/diagnostics/warning.ts';
 import type { ViolationIdentity } from '../../base/violation-identity.ts';
 import type { Loss } from './loss.ts';
 import type { Plot } from './plot.ts';
@@ -56,10 +56,14 @@ export interface Witness {
   readonly events?: readonly number[];
   readonly facts?: Readonly<Record<string, unknown>>;
   /**
-   * For a default check of programs, the names by which known findings refer to each of its problems in the run.
+   * For a default check, the names by which known findings refer to each of its problems in the run.
    * @internal
    */
   readonly problems?: readonly (readonly string[])[];
+  /** For a default check, the sentences of its other new problems in the run. */
+  readonly others?: readonly string[];
+  /** For a default check, a sentence with the line that declares the problem intended. */
+  readonly exception?: string;
   /** The lost operations, if the violation is that acknowledged operations were lost. */
   readonly lost?: Loss;
   readonly nodes?: readonly string[];
@@ -141,5 +145,5 @@ export interface Verdict {
   readonly plot?: Plot;
 }
 
-/** Repeats the run with these parameters changed and without the audits that only report. Returns its verdicts, or none if it aborts or is not allowed. */
+/** Repeats the run with these parameters changed. Returns its verdicts, or none if it aborts or is not allowed. */
 export type Rerun = (params: Readonly<Record<string, unknown>>) => readonly Verdict[];

@@ -78,8 +78,8 @@ const ATOMIC_COMMIT_OPTIONS: OptionFields<AtomicCommitOptions<never>> = {
   ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   maxWait: true,
-  mayBlock: true,
-  presumedAbort: true,
+  mayBlock: 'true or false',
+  presumedAbort: 'true or false',
 };
 
 const SAME = 'all nodes reach the same decision';

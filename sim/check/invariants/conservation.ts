@@ -40,7 +40,7 @@ export interface ConservationOptions {
 const CONSERVATION_OPTIONS: OptionFields<ConservationOptions> = {
   total: 'a finite number',
   accounts: 'a list of accounts',
-  mayBeNegative: true,
+  mayBeNegative: 'true or false',
   f: true,
   name: true,
 };

@@ -47,7 +47,7 @@ export interface ConsumerGroupOptions<S> extends InvariantOptions {
 const CONSUMER_GROUP_OPTIONS: OptionFields<ConsumerGroupOptions<never>> = {
   ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
-  lateConfirmations: true,
+  lateConfirmations: 'true or false',
 };
 
 const OWNER = 'one owner per partition and generation';

@@ -63,7 +63,7 @@ const GENERATED_IDS_OPTIONS: OptionFields<GeneratedIdsOptions> = {
   f: true,
   compare: true,
   sortedWithin: true,
-  monotonicPerNode: true,
+  monotonicPerNode: 'true or false',
   layout: true,
   name: true,
 };

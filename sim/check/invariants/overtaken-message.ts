@@ -9,7 +9,7 @@
  */
 import { partitionPoint } from '../../base/binary-search.ts';
 import { appendTo } from '../../base/collections.ts';
-import { unevaluated } from '../../base/undecided.ts';
+import { unevaluated } from '../../base/diagnostics/undecided.ts';
 import { instantText } from '../../base/time.ts';
 import { clientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';

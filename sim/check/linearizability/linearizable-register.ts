@@ -26,14 +26,18 @@ export interface RegisterOptions {
   readonly budget?: number;
   /**
    * Whether a compare-and-set that failed with `precondition-failed` (as its output or error) proves that the value
-   * differed at some instant during the operation. If false, such operations are ignored, which can hide a violation
-   * but never causes a false one.
-   * @defaultValue `false`
+   * differed at some instant during the operation. Set it to false if the store may reject one spuriously. Such
+   * operations are then ignored.
+   * @defaultValue `true`
    */
   readonly failedCasObserves?: boolean;
 }
 
-export const REGISTER_OPTIONS: OptionFields<RegisterOptions> = { initial: true, budget: true, failedCasObserves: true };
+export const REGISTER_OPTIONS: OptionFields<RegisterOptions> = {
+  initial: true,
+  budget: true,
+  failedCasObserves: 'true or false',
+};
 
 /**
  * Checks every register in a history.
@@ -42,7 +46,7 @@ export const REGISTER_OPTIONS: OptionFields<RegisterOptions> = { initial: true, 
 export function checkRegister(operations: readonly Operation[], options: RegisterOptions = {}): LinearizabilityResult {
   return checkObjects(operations, 'register', budgetOf(options.budget), (key, part, budget) => {
     const values = new ValueNumbers(options.initial);
-    const steps = registerSteps(part, values, options.failedCasObserves ?? false);
+    const steps = registerSteps(part, values, options.failedCasObserves ?? true);
     const decision = decideRegister(steps, values.size, budget);
     const witness = () => registerWitness({ key, operations: part, steps, values, decision });
     return { ...decision, witness };

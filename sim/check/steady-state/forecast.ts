@@ -50,9 +50,14 @@ const WARM_UP = s(1);
 /** A backlog is worth a longer run if it ends this many items above this multiple of its earlier size. */
 const SUSPECT_RISE = 2;
 const SUSPECT_FACTOR = 1.25;
+/** At this utilisation, a short run cannot tell a queue that is long by chance from one that grows. */
+const SATURATED = 0.95;
 
 export const advice = (duration: Micros): string =>
   `run for at least ${durationText(s(Math.ceil(Number((duration / s(1)).toPrecision(2)))))}`;
+
+/** Returns whether the load is meant to end before the run does. */
+const isFiniteLoad = ({ until }: LoadPlan, end: Micros): boolean => end - until > LONGEST_PAUSE + end / 32;
 
 export class Forecaster {
   private readonly view: RunView;
@@ -69,7 +74,7 @@ export class Forecaster {
     this.plan = plan;
     this.from = faults.reduce((last, { at, until }) => Math.max(last, until < end ? until : at), plan.from);
     this.until = Math.min(end, plan.until);
-    this.continues = end - this.until <= LONGEST_PAUSE + end / 32 && this.from < this.until;
+    this.continues = !isFiniteLoad(plan, end) && this.from < this.until;
   }
 
   ofSlo(evidence: SloEvidence): Forecast | undefined {
@@ -83,10 +88,10 @@ export class Forecaster {
     );
   }
 
-  /** Returns true if the end of the load gives a reason to try a longer run: a lasting fault, a late change, a backlog, or an SLO that is being missed. */
+  /** Returns true if the end of the load gives a reason to try a longer run: a lasting fault, a late change, a backlog, a saturated resource, or an SLO that is being missed. */
   isSuspect(slos: readonly SloEvidence[], verdicts: readonly Verdict[]): boolean {
     const { until, view } = this;
-    if (view.end - until > LONGEST_PAUSE + view.end / 32) return false;
+    if (isFiniteLoad(this.plan, view.end)) return false;
     if (view.healedAt === undefined || verdicts.some(({ pending = 0 }) => pending >= LEAST_WAITING)) return true;
     if (this.plan.drifts || this.plan.from > Math.max(WARM_UP, LATE * until)) return true;
     const start = Math.min(this.plan.from, WARM_UP);
@@ -97,10 +102,15 @@ export class Forecaster {
     const hasRisen = (series: BacklogSeries): boolean =>
       meanBetween(series, lastEighth, until) >
       SUSPECT_RISE + SUSPECT_FACTOR * meanBetween(series, after(1 / 4), after(1 / 2));
-    const gauges = view.metrics
-      .toJSON()
-      .gauges.flatMap(({ name, series }) => (isBacklogGauge(name) ? (series ?? []) : []));
-    return slos.some(isMissing) || [...gauges, ...slos.map(({ course }) => course.backlog)].some(hasRisen);
+    const { gauges } = view.metrics.toJSON();
+    const isSaturated = gauges.some(
+      ({ name, series, capacity = Infinity }) =>
+        name.endsWith('.busy') && series && meanBetween(series, after(1 / 2), until) > SATURATED * capacity,
+    );
+    const backlogs = gauges.flatMap(({ name, series }) => (isBacklogGauge(name) ? (series ?? []) : []));
+    return (
+      isSaturated || slos.some(isMissing) || [...backlogs, ...slos.map(({ course }) => course.backlog)].some(hasRisen)
+    );
   }
 
   /** Predicts a metric that is proportional to a backlog of a node, and has used `share` of its limit. */

@@ -4,7 +4,7 @@
  */
 import { sum } from '../../base/collections.ts';
 import { durationText, s, type Micros } from '../../base/time.ts';
-import { onePerSubject, warning, type Warning } from '../../base/warning.ts';
+import { onePerSubject, warning, type Warning } from '../../base/diagnostics/warning.ts';
 import { DIVISIONS, type BinCounts, type Division, type SloEvidence } from '../core/slo-course.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { isBelow, sizeOf, successRate, type Sample } from '../core/service-level.ts';

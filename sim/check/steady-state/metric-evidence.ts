@@ -32,7 +32,7 @@ export function requestEvidence(objective: Objective, { operations, end }: RunVi
   const budget = budgetOf(objective);
   const failures = metric === 'fail' || metric === 'info' ? [metric] : ['fail', 'info'];
   const course = new SloCourse(end);
-  for (const request of scope === '' ? all : (clientGroups(all).get(scope) ?? [])) {
+  for (const request of scope === '' || scope === '*' ? all : (clientGroups(all).get(scope) ?? [])) {
     const { outcome, completedAt } = request;
     const from = latencyStart(request);
     const isLate = Math.min(completedAt, end) - from > (within ?? Infinity);

@@ -60,7 +60,12 @@ export interface SteadyStateOptions {
    * The parameter that lengthens the run and its load. With it, a run that may have ended too early is repeated for longer.
    * @defaultValue The run is not repeated.
    */
-  readonly durationParam?: string;
+  readonly durationParam?: string | undefined;
+  /**
+   * The parameters that set `until`, if that does not follow the duration. A run with too few requests for an SLO raises them too.
+   * @defaultValue None.
+   */
+  readonly untilParams?: readonly string[];
   /**
    * The length of the windows in which work is collected. The longer run ends at the same point of a window.
    * @defaultValue 1 s.
@@ -81,16 +86,17 @@ export interface SteadyStateOptions {
 const OPTIONS: OptionFields<SteadyStateOptions> = {
   from: 'a duration such as "1s"',
   until: 'a duration such as "29s"',
-  ramps: true,
+  ramps: 'true or false',
   cycle: true,
   peakAt: true,
-  drifts: true,
+  drifts: 'true or false',
   timeout: true,
   boundedQueues: true,
   rollouts: true,
   durationParam: true,
+  untilParams: true,
   window: true,
-  failsByChance: true,
+  failsByChance: 'true or false',
   recovery: true,
 };
 
@@ -119,6 +125,7 @@ export interface LoadPlan {
   readonly boundedQueues: readonly string[];
   readonly rollouts: readonly RolloutPlan[];
   readonly durationParam: string | undefined;
+  readonly untilParams: readonly string[];
   readonly window: Micros;
   readonly failsByChance: boolean;
   readonly recovery: Micros | undefined;
@@ -141,6 +148,7 @@ export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
     })),
     drifts: options.drifts ?? false,
     durationParam: options.durationParam,
+    untilParams: options.untilParams ?? [],
     window: time(options.window ?? '1s', 'window'),
     failsByChance: options.failsByChance ?? true,
     cycle: cycle === undefined ? undefined : time(cycle, 'cycle'),

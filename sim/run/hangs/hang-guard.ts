@@ -5,25 +5,18 @@
  * leaves the whole limit to its last event. Host time decides where a slice ends, which has no effect on the run.
  */
 import { SimulationError } from '../../base/errors.ts';
-import { callerPackage, sourceLine } from '../../base/source-line.ts';
-import { durationText, instantText, ms, parsePeriod } from '../../base/time.ts';
+import { durationText, instantText, ms } from '../../base/time.ts';
 import { finished, type Slices } from '../../kernel/engine.ts';
-import { DEFAULT_EVENT_TIMEOUT, type Limits } from '../../kernel/limits.ts';
+import type { Limits } from '../../kernel/limits.ts';
 import { currentEventText } from '../../world/event-text.ts';
 import { withRealHost } from '../../world/host/calls.ts';
-import type { SimulatedHost } from '../../world/host/simulated-host.ts';
+import { stackHere } from '../../world/host/simulated-host.ts';
 import type { World } from '../../world/world.ts';
-import {
-  CALLER,
-  canInterrupt,
-  hostTime,
-  inOwnAsyncContext,
-  isDebugged,
-  repairProcess,
-  returnsWithin,
-} from './interrupt.ts';
-import { HANG, hangsOf, type KnownHangs, type Place, type Subject } from './known-hangs.ts';
-import { Sampler } from './sampler.ts';
+import { afterInterruption, withinTimeout } from './callback-guard.ts';
+import { hostTime, inOwnAsyncContext, repairProcess, returnsWithin } from './interrupt.ts';
+import { HANG, hangsOf, type KnownHangs, type Subject } from './known-hangs.ts';
+import { placeIn, returnsWhileSampled, sharedSampler, type Sampler } from './sampler.ts';
+import { timeoutMsOf } from './timeout.ts';
 
 export interface HangGuard {
   /** Called between two events. Returns whether the slice must end. */
@@ -44,17 +37,11 @@ interface Guarded {
   readonly limits: Limits;
 }
 
-let isDefault = true;
-
-/** The command line calls it on its threads, because it has its own watchdog. Only a scenario's own limit then applies. */
-export const disableDefaultHangGuard = (): void => void (isDefault = false);
-
-/** Call it after `build`. Models cannot hang, and programs cannot be interrupted safely. */
+/** Call it after `build`. It also guards the final checks. Programs cannot be interrupted safely. */
 export function hangGuardOf(world: World, guarded: Guarded): HangGuard {
-  const isEnabled = canInterrupt() && (isDefault || guarded.limits.eventTimeout !== undefined);
-  const applies = isEnabled && world.guards.hasCustomActors && !world.nodes.some(isProgram) && !isDebugged();
-  if (applies) return new TimedGuard(world, guarded);
-  return { isSliceOver: undefined, boot: () => bootAtOnce(world), run: finished };
+  const wholeMs = world.nodes.some(isProgram) ? undefined : timeoutMsOf(guarded.limits);
+  if (wholeMs === undefined) return { isSliceOver: undefined, boot: () => bootAtOnce(world), run: finished };
+  return new TimedGuard(world, guarded, wholeMs);
 }
 
 // oxlint-disable-next-line require-yield -- It is a single slice.
@@ -68,17 +55,15 @@ const isProgram = ({ guard, actor }: World['nodes'][number]): boolean =>
 /** The length of a slice, and the part of an event in which it is sampled, as shares of the timeout. */
 const SLICE = 0.05;
 const SAMPLED = 0.9;
-/** An interruption is lost if it arrives during a sample, so a second one follows after this many milliseconds. */
-const SECOND_INTERRUPTION_MS = 250;
+/** The events of models are short and many, so the clock is read only after this many. A check or a callback in one can loop. */
+const MODEL_EVENTS = 256;
 
-let sampler: Sampler | undefined;
 /** The worlds that are running. A handler or a check may start another run. */
 const running: World[] = [];
 
 class TimedGuard implements HangGuard {
   private readonly world: World;
   private readonly guarded: Guarded;
-  private readonly host: SimulatedHost;
   private readonly hangs: KnownHangs;
   /** The timeout that the user has set, and the one of this run, in milliseconds. */
   private readonly wholeMs: number;
@@ -91,18 +76,23 @@ class TimedGuard implements HangGuard {
   /** The host times at which the current event has begun, and after which no other may begin in this slice. */
   private eventStart = 0;
   private sliceEnd = 0;
+  /** The number of events that count as one, and how many of them have ended. */
+  private readonly stride: number;
+  private ended = 0;
 
-  constructor(world: World, guarded: Guarded) {
+  constructor(world: World, guarded: Guarded, wholeMs: number) {
     this.world = world;
     this.guarded = guarded;
-    this.host = world.guards.host as SimulatedHost;
     this.hangs = hangsOf(guarded.scenario);
-    this.wholeMs = parsePeriod(guarded.limits.eventTimeout ?? DEFAULT_EVENT_TIMEOUT, 'limits.eventTimeout') / 1_000;
+    this.wholeMs = wholeMs;
+    this.stride = world.guards.hasCustomActors ? 1 : MODEL_EVENTS;
     this.timeoutMs = this.hangs.timeoutMs(this.wholeMs);
-    this.sampler = this.hangs.has(this.wholeMs) ? (sampler ??= withRealHost(() => new Sampler())) : undefined;
+    this.sampler = this.hangs.has(this.wholeMs) ? sharedSampler() : undefined;
   }
 
   private endEvent(): boolean {
+    if (++this.ended < this.stride) return false;
+    this.ended = 0;
     const now = hostTime();
     const tookMs = now - this.eventStart;
     if (tookMs > this.hangs.longestMs && this.sampler === undefined) this.hangs.longestMs = tookMs;
@@ -121,12 +111,26 @@ class TimedGuard implements HangGuard {
   private runTimed<T>(slices: Slices<T>, asyncId: number): T {
     const depth = running.push(this.world);
     let step: IteratorResult<void, T> | undefined;
+    let checks: 'waiting' | 'running' | 'done' = 'waiting';
+    const { limits, seed } = this.guarded;
+    const final = { name: `a final check with the seed ${seed}`, limits, call: () => concludeChecks(this.world) };
     const slice = (): void => {
       this.beginEvent(hostTime());
       step = slices.next();
+      // The final checks share the last slice if it has their whole time left.
+      if (step.done !== true || this.sampler !== undefined || hostTime() > this.sliceEnd) return;
+      checks = 'running';
+      final.call();
+      checks = 'done';
     };
     try {
-      while (step?.done !== true) if (!this.returns(slice)) throw this.interrupted(asyncId, running.slice(depth));
+      while (step?.done !== true)
+        if (!this.returns(slice) && checks === 'waiting') throw this.interrupted(asyncId, running.slice(depth));
+      if (checks === 'waiting') withinTimeout(final);
+      else if (checks === 'running') {
+        withRealHost(() => repairProcess(asyncId, false));
+        afterInterruption(final, this.wholeMs);
+      }
       return step.value;
     } finally {
       running.length = depth - 1;
@@ -136,14 +140,7 @@ class TimedGuard implements HangGuard {
   private returns(slice: () => void): boolean {
     const timeoutMs = this.timeoutMs * (1 + SLICE);
     this.sliceEnd = hostTime() + this.timeoutMs * SLICE;
-    if (this.sampler === undefined) return returnsWithin(timeoutMs, slice);
-    let hasReturned = false;
-    try {
-      returnsWithin(timeoutMs + SECOND_INTERRUPTION_MS, () => (hasReturned = returnsWithin(timeoutMs, slice)));
-    } finally {
-      this.sampler.stop();
-    }
-    return hasReturned;
+    return (this.sampler === undefined ? returnsWithin : returnsWhileSampled)(timeoutMs, slice);
   }
 
   private beginEvent(now: number): void {
@@ -155,7 +152,7 @@ class TimedGuard implements HangGuard {
 
   private takeSample(): void {
     if (hostTime() - this.eventStart > this.timeoutMs * SAMPLED) this.sampler?.stop();
-    else this.samples.push(this.host.site());
+    else this.samples.push(stackHere());
   }
 
   /** Repairs the process, and returns the error. `nested` are the runs that were interrupted with this one. */
@@ -184,19 +181,14 @@ class TimedGuard implements HangGuard {
   }
 }
 
+function concludeChecks({ finalChecks, history, guards }: World): void {
+  if (finalChecks === undefined) return;
+  history.close();
+  guards.host?.end();
+  finalChecks.conclude();
+}
+
 const eventText = (world: World): string =>
   world.booting === undefined
     ? currentEventText(world)
     : `${world.booting.id} (${world.booting.role}), booting at ${instantText(world.now)},`;
-
-/** Returns nothing for a sample that has only Orrery's and Node's frames, as between two promise jobs. */
-function placeIn(sample: Error): Place[] {
-  // The frames below the slice belong to the caller of the run.
-  const lines = String(sample.stack).split('\n');
-  const end = lines.findIndex((line) => line.includes(CALLER));
-  const site = new Error('the code that never yields');
-  site.stack = [String(site), ...lines.slice(1, end < 0 ? undefined : end)].join('\n');
-  const name = callerPackage(site);
-  const text = sourceLine(site) ?? (name && `the package ${name}`);
-  return text === undefined ? [] : [{ text, site }];
-}

@@ -12,7 +12,7 @@ export const HANG = 'hang';
 
 /** The short timeout, and the one for the run that finds the line of a hang, in milliseconds. */
 const SHORT_MS = 100;
-const LOCATING_MS = 1_000;
+export const LOCATING_MS = 1_000;
 const LOCATING_RUNS = 4;
 /** The factor between the longest event that has returned and the short timeout, and between two attempts. */
 const MARGIN = 4;
@@ -22,6 +22,11 @@ export interface Place {
   readonly text: string;
   /** The stack that was sampled there. */
   readonly site: Error;
+}
+
+export function commonest(places: readonly Place[]): Place | undefined {
+  const count = ({ text }: Place): number => places.filter((one) => one.text === text).length;
+  return places.toSorted((a, b) => count(b) - count(a))[0];
 }
 
 /** The number of premature interruptions for which no run has been repeated. */
@@ -63,9 +68,8 @@ export class KnownHangs {
   add(event: string, places: readonly Place[], wholeMs: number): Place | undefined {
     if (wholeMs > this.exceededMs) this.loops.clear();
     this.exceededMs = wholeMs;
-    const count = ({ text }: Place): number => places.filter((one) => one.text === text).length;
-    const [usual] = places.toSorted((a, b) => count(b) - count(a));
-    const reported = places.map(({ text }) => this.loops.get(text)).find((one) => one !== undefined) ?? usual;
+    const reported =
+      places.map(({ text }) => this.loops.get(text)).find((one) => one !== undefined) ?? commonest(places);
     this.unlocated = reported === undefined ? event : undefined;
     if (reported !== undefined) for (const { text } of places) valueAt(this.loops, text, () => reported);
     return reported;

@@ -2,7 +2,10 @@
  * Samples the stack of an event that does not return, because an interruption leaves none. A worker thread makes the inspector
  * call a function on top of the code that is executing. It starts only after the first hang.
  */
-import { builtIn, hasInspector, realProcess } from './interrupt.ts';
+import { callerPackage, sourceLine } from '../../base/source-line.ts';
+import { withRealHost } from '../../world/host/calls.ts';
+import { builtIn, CALLER, hasInspector, realProcess, returnsWithin } from './interrupt.ts';
+import type { Place } from './known-hangs.ts';
 
 /** The indices of the shared counters. `event` identifies the event to sample, and is 0 if there is none. */
 const Counter = { event: 0, ready: 1 } as const;
@@ -84,4 +87,34 @@ export class Sampler {
     this.take = undefined;
     Atomics.store(this.counters, Counter.event, 0);
   }
+}
+
+let shared: Sampler | undefined;
+
+export const sharedSampler = (): Sampler => (shared ??= withRealHost(() => new Sampler()));
+
+/** An interruption is lost if it arrives during a sample, so a second one follows after this many milliseconds. */
+const SECOND_INTERRUPTION_MS = 250;
+
+/** Like `returnsWithin`, for work that is being sampled. The sampling ends with it. */
+export function returnsWhileSampled(timeoutMs: number, work: () => void): boolean {
+  let hasReturned = false;
+  try {
+    returnsWithin(timeoutMs + SECOND_INTERRUPTION_MS, () => (hasReturned = returnsWithin(timeoutMs, work)));
+  } finally {
+    shared?.stop();
+  }
+  return hasReturned;
+}
+
+/** Returns nothing for a sample that has only Orrery's and Node's frames, as between two promise jobs. */
+export function placeIn(sample: Error): Place[] {
+  // The frames below the slice belong to the caller of the run.
+  const lines = String(sample.stack).split('\n');
+  const end = lines.findIndex((line) => line.includes(CALLER));
+  const site = new Error('the code that never yields');
+  site.stack = [String(site), ...lines.slice(1, end < 0 ? undefined : end)].join('\n');
+  const name = callerPackage(site);
+  const text = sourceLine(site) ?? (name && `the package ${name}`);
+  return text === undefined ? [] : [{ text, site }];
 }

@@ -5,19 +5,14 @@ import type { RouteWarning } from '../../check/core/default-checks.ts';
 export interface SearchedWarning extends RouteWarning {
   readonly index: number;
   readonly seed: string;
-  /** Set if only the exploration before the schedules has shown it. It then has no source line, and the index 0. */
+  /** Set if only the exploration before the schedules has shown it. It then has the index 0. */
   readonly isExplored?: true;
 }
 
-/** Keeps the first example, and prefers one that an ordinary request has caused. */
+const keyOf = ({ code, subject, violates }: RouteWarning): string => `${code} ${subject} ${violates?.ways[0]}`;
+
+/** Keeps the first example, and prefers one from a schedule. */
 export const mergeRouteWarnings = (all: readonly SearchedWarning[]): SearchedWarning[] =>
   all
-    .toSorted(
-      (a, b) =>
-        Number(a.isProvoked ?? 0) - Number(b.isProvoked ?? 0) ||
-        Number(a.isExplored ?? 0) - Number(b.isExplored ?? 0) ||
-        a.index - b.index,
-    )
-    .filter(
-      (one, _, sorted) => sorted.find(({ code, subject }) => code === one.code && subject === one.subject) === one,
-    );
+    .toSorted((a, b) => Number(a.isExplored ?? 0) - Number(b.isExplored ?? 0) || a.index - b.index)
+    .filter((one, _, sorted) => sorted.find((other) => keyOf(other) === keyOf(one)) === one);

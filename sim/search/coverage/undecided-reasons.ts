@@ -1,5 +1,5 @@
 /** Counts the reasons why the runs of a search had no verdict. */
-import { NOT_EVALUATED } from '../../base/undecided.ts';
+import { NOT_EVALUATED } from '../../base/diagnostics/undecided.ts';
 import type { Verdict } from '../../check/core/verdict.ts';
 import { mergeBy } from './merge.ts';
 

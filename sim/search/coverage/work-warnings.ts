@@ -1,5 +1,5 @@
-/** Collects the lost and repeated work that no check covers, over all schedules of a search. */
-import { isAboutWork, onePerSubject, warningKey, type Warning } from '../../base/warning.ts';
+/** Collects the diagnostics of single schedules that have no verdict, such as half-done work, over a whole search. */
+import { isAboutWork, onePerSubject, warningKey, type Warning } from '../../base/diagnostics/warning.ts';
 import type { RunResult } from '../../run/result.ts';
 import { mergeBy } from './merge.ts';
 

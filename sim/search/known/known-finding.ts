@@ -4,7 +4,7 @@ import { canonicalJson } from '../../base/json.ts';
 import { hint } from '../../base/nearest.ts';
 import { isRecord } from '../../base/objects.ts';
 import { oneLine } from '../../base/text.ts';
-import type { AcceptedWarning } from '../../base/warning.ts';
+import type { AcceptedWarning } from '../../base/diagnostics/warning.ts';
 import { EXPERIMENT_CHECKS } from '../../world/experiment.ts';
 import { parseFaultPattern } from './fault-pattern.ts';
 

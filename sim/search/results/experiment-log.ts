@@ -76,19 +76,13 @@ export interface SuspectGroup {
   /** The members that may get a proof, and the first of them whose proof has a finding. */
   readonly candidates: readonly LoggedSuspect[];
   readonly proven: LoggedSuspect | undefined;
-  readonly reportedAs: 'finding' | 'warning' | 'known';
+  readonly reportedAs: 'finding' | 'known';
 }
 
 /** Groups suspects by their site. Those that would fail the search stay apart, so that no other proof stands for them. */
-export function groupsOf(
-  log: ExperimentLog,
-  suspects: readonly LoggedSuspect[],
-  entries: readonly FindingIdentity[],
-): SuspectGroup[] {
-  const reportedAs = (one: Suspect): SuspectGroup['reportedAs'] => {
-    if (entries.some((entry) => accepts(entry, one))) return 'known';
-    return log.runs[SURVEY]?.report?.warningsOnly.includes(one.oracle) ? 'warning' : 'finding';
-  };
+export function groupsOf(suspects: readonly LoggedSuspect[], entries: readonly FindingIdentity[]): SuspectGroup[] {
+  const reportedAs = (one: Suspect): SuspectGroup['reportedAs'] =>
+    entries.some((entry) => accepts(entry, one)) ? 'known' : 'finding';
   const serious = suspects.filter(({ isHarmless }) => isHarmless !== true);
   const groups = groupBy(serious, (one) => `${reportedAs(one)} ${one.site ?? `${one.oracle} ${one.cause}`}`);
   return [...groups.values()].map((members) => {
@@ -114,7 +108,7 @@ export function wantedRuns(
   const open = own.filter((batch) => log.runs[`x${batch}`] === undefined);
   const ready = own.filter((batch) => batch < (open[0] ?? Infinity));
   const suspects = suspectsIn(log, ready);
-  const next = groupsOf(log, suspects, entries)
+  const next = groupsOf(suspects, entries)
     .filter(({ proven }) => proven === undefined)
     .map(({ candidates }) => candidates.find(({ outcome }) => outcome === undefined));
   return {

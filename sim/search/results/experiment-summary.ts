@@ -1,7 +1,8 @@
 /** Derives the findings of a search's experiments, their warnings and their gaps from the log. */
 import { groupBy } from '../../base/collections.ts';
+import { isGapOfPrograms } from '../../base/diagnostics/of-programs.ts';
 import { canonicalJson } from '../../base/json.ts';
-import { EXPERIMENT_CHECKS, type ExperimentReport } from '../../world/experiment.ts';
+import { EXPERIMENT_CHECKS, harmlessSubject, type ExperimentReport } from '../../world/experiment.ts';
 import type { FindingIdentity } from '../known/known-finding.ts';
 import { accepts, entriesFor, newDataOf } from '../known/known-suspects.ts';
 import {
@@ -81,11 +82,10 @@ function findingOf({ members, proven }: SuspectGroup, entries: readonly FindingI
   };
 }
 
-/** The data of a harmless difference is the subject of its warning, so that one entry accepts it in all routes. */
 function harmlessOf(suspect: LoggedSuspect): ExperimentSummary['harmless'][number] {
   const { route } = suspect;
   const { code, message, ignore, data = suspect.data } = suspect.outcome?.harmless ?? suspect;
-  const subject = ignore.join(', ') || data?.join(', ') || route;
+  const subject = harmlessSubject({ ignore, route, ...(data && { data }) });
   return { ...(code && { code }), subject, route, message, ignore };
 }
 
@@ -94,15 +94,13 @@ const hasDecidingWrite = (routes: readonly string[], { incidental = [] }: Experi
 
 /**
  * Returns whether the verdict of a search depends on testing some write. It does not if there is no write or no service
- * with data, if the checks are off or only warn, or if all batches belong to other shards.
+ * with data, if the checks are off, or if all batches belong to other shards.
  */
 function mustTestWrites(survey: ExperimentReport, owns: (batch: number) => boolean): boolean {
-  const { batches, warningsOnly, writes, untested } = survey;
-  const ofWrites = batches.flatMap(({ oracle, routes }, batch) =>
-    hasDecidingWrite(routes, survey) ? { oracle, batch } : [],
-  );
-  if (ofWrites.length > 0) return ofWrites.some(({ oracle, batch }) => owns(batch) && !warningsOnly.includes(oracle));
-  if (warningsOnly.length > 0 || writes?.length === 0) return false;
+  const { batches, writes, untested } = survey;
+  const ofWrites = batches.flatMap(({ routes }, batch) => (hasDecidingWrite(routes, survey) ? batch : []));
+  if (ofWrites.length > 0) return ofWrites.some(owns);
+  if (writes?.length === 0) return false;
   return untested.some(({ isData }) => !isData) && untested.every(({ code }) => code !== 'no-data-store');
 }
 
@@ -159,11 +157,12 @@ export function resultsOf(
   const batches = [...survey.batches.keys()];
   const reports = [survey, ...batches.flatMap((batch) => log.runs[`x${batch}`]?.report ?? [])];
   const suspects = suspectsIn(log, batches);
-  const groups = groupsOf(log, suspects, entries);
+  const groups = groupsOf(suspects, entries);
   const confirmed = suspects.flatMap((suspect) => groups.filter(({ proven }) => proven === suspect));
   const shown = confirmed.flatMap(({ members }) => members);
-  const findingsOf = (kind: SuspectGroup['reportedAs']): Finding[] =>
-    joinedBySource(confirmed.filter(({ reportedAs }) => reportedAs === kind)).map((group) => findingOf(group, entries));
+  const unknown = joinedBySource(confirmed.filter(({ reportedAs }) => reportedAs === 'finding'));
+  const findingsOf = (isAccepted: boolean): Finding[] =>
+    unknown.filter(({ proven }) => (proven?.isAccepted === true) === isAccepted).map((one) => findingOf(one, entries));
   const unproven = groups.filter(({ proven }) => proven === undefined);
   const harmless = [
     ...suspects.filter(({ isHarmless, cause }) => isHarmless && shown.every((one) => one.cause !== cause)),
@@ -183,18 +182,18 @@ export function resultsOf(
   const testsTooFew = batches.every(owns) && 2 * businessWrites.tested < businessWrites.total;
   const lacksWrites = (testsTooFew || !hasDecidingWrite(tested, survey)) && mustTestWrites(survey, owns);
   return {
-    findings: findingsOf('finding'),
+    findings: findingsOf(false),
     known: entries.map((entry) => entriesFor(shown.filter((one) => accepts(entry, one)))),
     summary: {
       executions: reports.reduce((sum, { executions }) => sum + executions, 0),
       ...(survey.writes && { writes: survey.writes }),
       ...(businessWrites.total > 0 && { businessWrites }),
-      ...((isStale || lacksWrites) && { isUndecided: true }),
+      ...((isStale || lacksWrites || untested.some(({ code }) => isGapOfPrograms(code))) && { isUndecided: true }),
       tested,
       checks: countsByCheck(log, survey, groups),
       untested: distinct(untested, (gap) => canonicalJson(gap)),
       harmless: distinct(harmless.map(harmlessOf), ({ subject = '' }) => subject),
-      warnings: findingsOf('warning'),
+      warnings: findingsOf(true),
     },
   };
 }

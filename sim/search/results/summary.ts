@@ -167,7 +167,7 @@ export interface ExperimentSummary {
   readonly writes?: readonly string[];
   /** The numbers of writes other than sign-up and login. Absent if none is known, and in files from before 0.8.0. */
   readonly businessWrites?: { readonly tested: number; readonly total: number };
-  /** Set if the experiments were to test writes, and have tested fewer than half of the business writes. */
+  /** Set if the experiments were to test writes, and have tested fewer than half of the business writes or met a gap. */
   readonly isUndecided?: true;
   /** The routes whose executions were compared. */
   readonly tested: readonly string[];
@@ -182,7 +182,7 @@ export interface ExperimentSummary {
   readonly harmless: readonly (Pick<Suspect, 'code' | 'route' | 'message' | 'ignore'> & {
     readonly subject?: string;
   })[];
-  /** The confirmed differences that do not fail the search, because the scenario lists its own checks. */
+  /** The confirmed differences that do not fail the search, because orrery.known.yaml accepts their routes. */
   readonly warnings: readonly Finding[];
 }
 

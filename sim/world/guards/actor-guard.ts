@@ -2,10 +2,11 @@
  * Keeps the mistakes of custom actors from causing a pass. The nodes of one role share a guard.
  *
  * Every payload is copied, so a run does not depend on which messages are inspected or on whether it is recorded. The
- * inspections only find warnings.
+ * inspections only find advice.
  */
 import { isObject } from '../../base/objects.ts';
 import { sourceLine } from '../../base/source-line.ts';
+import { CallError } from '../call-error.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
 import type { HandlerStep } from '../compiled-actor.ts';
 import { ForgottenWaits } from './forgotten-waits.ts';
@@ -34,8 +35,11 @@ class Samples {
   }
 }
 
+export const returnedRejection = (role: string, message: string): string =>
+  `the handler of ${message} in ${role} returns reject(…), which its caller takes for a result: throw it`;
+
 export class ActorGuard {
-  /** Set if an actor extends a model. The model's own code then gets no warnings. */
+  /** Set if an actor extends a model. Nothing is then reported about the model's own code. */
   extendsModel = false;
   private readonly world: World;
   private readonly role: string;
@@ -43,7 +47,7 @@ export class ActorGuard {
   private readonly requests = new Samples();
   private readonly replies = new Samples();
   readonly waits: ForgottenWaits;
-  private readsToTrace: number;
+  private readsToTrace = 0;
   private lastRead: Error | undefined = undefined;
   /** The classes whose instances were written to a disk, each with its warning if it has one. */
   private readonly storedClasses = new Map<unknown, ActorWarning[]>();
@@ -55,11 +59,11 @@ export class ActorGuard {
     this.role = role;
     this.copier = copier;
     this.waits = new ForgottenWaits(world.guards.traces);
-    this.readsToTrace = world.guards.traces;
   }
 
   /** Returns the copy to send. The actor's code must be on the stack. */
   payload<T>(node: Node, message: string, payload: T): T {
+    this.world.guards.probe?.acted(node, `sends ${message}`, payload);
     if (!isObject(payload)) return payload;
     const { copier } = this;
     const copy = copier.copy(payload);
@@ -69,7 +73,9 @@ export class ActorGuard {
   }
 
   /** Returns the copy of a reply or a rejection. `step` is the handler, unless that is a flow. */
-  reply<T>(node: Node, message: string, reply: T, step?: HandlerStep): T {
+  reply<T>(node: Node, message: string, own: T, step?: HandlerStep): T {
+    const { probe } = this.world.guards;
+    const reply = probe === undefined ? own : probe.replied(node, message, own);
     if (!isObject(reply)) return reply;
     const { copier } = this;
     const copy = copier.copy(reply);
@@ -83,8 +89,17 @@ export class ActorGuard {
     return copy;
   }
 
+  /** Like `reply`, for the result of a handler. */
+  result<T>(node: Node, message: string, result: T, step?: HandlerStep): T {
+    // An async node's handler is checked where its line is known.
+    if (result instanceof CallError && result.kind === 'rejected' && !this.extendsModel && node.eventLoop === undefined)
+      this.world.guards.noteMisuse(node, `reply to ${message}`, returnedRejection(this.role, message), undefined);
+    return this.reply(node, message, result, step);
+  }
+
   /** Returns the copy of a disk record. As with `structuredClone`, a class instance keeps only its public fields. */
-  stored<T>(record: T): T {
+  stored<T>(node: Node, record: T): T {
+    this.world.guards.probe?.acted(node, 'writes to its disk', record);
     return this.copier.copy(record, this.flatten);
   }
 
@@ -111,15 +126,22 @@ export class ActorGuard {
     this.waits.add(op, name, this.world.runningFlow);
   }
 
-  warnings(): readonly ActorWarning[] {
+  forgottenWaits(): readonly ActorWarning[] {
     const { role } = this;
     const forgotten = this.waits.list().map(({ op, name, site }) => {
       const effect = op.isNew ? 'it has no effect' : 'its result and its failure are lost';
       const text = `${role} calls ${name}() without yield*, so ${effect}: write yield* before it, in a flow`;
       return actorWarning('missing-yield', `${role}: ${name}`, sourceLine(site), text);
     });
-    const all = [...this.sharing(this.requests, 'payload of'), ...this.sharing(this.replies, 'reply to'), ...forgotten];
-    all.push(...[...this.storedClasses.values()].flat());
+    return this.ofUser(forgotten);
+  }
+
+  advice(): readonly ActorWarning[] {
+    const shared = [...this.sharing(this.requests, 'payload of'), ...this.sharing(this.replies, 'reply to')];
+    return this.ofUser([...shared, ...[...this.storedClasses.values()].flat()]);
+  }
+
+  private ofUser(all: readonly ActorWarning[]): readonly ActorWarning[] {
     return all.filter(({ source }) => source !== undefined || !this.extendsModel);
   }
 
@@ -135,7 +157,7 @@ export class ActorGuard {
   }
 }
 
-/** Returns `op`. If the node runs a custom actor, the run warns unless the actor waits for it. */
+/** Returns `op`. If the node runs a custom actor, it is a mistake not to wait for it. */
 export function awaited<T extends Op<unknown>>({ guard }: Node, name: string, op: T, parts?: readonly unknown[]): T {
   guard?.expectWait(op, name, parts);
   return op;

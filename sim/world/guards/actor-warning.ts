@@ -1,4 +1,4 @@
-/** Warnings about mistakes in the code of actors. */
+/** What a run notices in the code of actors and async nodes, with its source line. */
 
 export const ACTOR_WARNING_CODES = [
   'shared-payload',
@@ -9,9 +9,11 @@ export const ACTOR_WARNING_CODES = [
   'host-random',
   'host-time',
   'async-api',
+  'unknown-transport',
+  'ineffective-setting',
 ] as const;
 
-/** A mistake in an actor's code, such as a wait without `yield*`. */
+/** Advice about an actor's code, or a mistake or gap in it that the project accepts. */
 export interface ActorWarning {
   readonly code: (typeof ACTOR_WARNING_CODES)[number];
   /** The role and the message or function, such as `primary: ctx.sleep`. For the host's functions, only the function. */

@@ -6,7 +6,7 @@ import { actorWarning, type ActorWarning } from './actor-warning.ts';
 import { OutsidePromises } from './outside-promises.ts';
 import type { SimulatedHost } from '../host/simulated-host.ts';
 
-/** The subjects of the warning `host-async`. Users list them to accept it. */
+/** The subjects of the gap `host-async`. Users list them to accept it. */
 export const CALLBACK_KINDS = [
   'a promise',
   'queueMicrotask()',
@@ -54,9 +54,10 @@ const OWN_WORK = /node:internal\/(streams\/writable|process\/warning)/;
 
 /** The number of calls of each kind whose source is looked up. */
 const TRACED_CALLS = 4;
+/** The same for the host's timers and jobs, of which many are cancelled. */
+const TRACED_RESOURCES = 64;
 
 const REWRITE = 'use a flow or a timer, or run asynchronous code with asyncNodes()';
-const UNREAD = `a promise settles, but nothing can wait for it, so its result or its error is lost: ${REWRITE}`;
 const NO_NODE = 'start it in init or in a handler';
 const REAL_TIMER =
   'call the global function itself, and neither a stub nor a reference that was saved before the run. A module that is imported after orrery/test may save one';
@@ -79,8 +80,6 @@ export class DroppedCallbacks {
   /** The host's own timers and jobs, which may yet be cancelled or turn out to be synchronous. */
   private readonly possible = new Map<object, Request>();
   private promises: WeakSet<object> | undefined = undefined;
-  /** The first place at which a node has settled one of these promises. */
-  private settledAt: Error | undefined = undefined;
   private tracedResources = 0;
   private outside: OutsidePromises | undefined = undefined;
 
@@ -118,7 +117,6 @@ export class DroppedCallbacks {
   promiseSettled(promise: object): void {
     if (this.host.isInTurn) return;
     if (this.promises?.has(promise) !== true) this.note('a promise');
-    else if (this.host.node !== undefined) this.settledAt ??= this.host.site();
   }
 
   /** Called for each asynchronous resource that Node creates during the run. */
@@ -161,7 +159,7 @@ export class DroppedCallbacks {
   }
 
   private watch(resource: object, kind: CallbackKind, isDue: Request['isDue'], advice = this.adviceFor(kind)): void {
-    const isTraced = this.tracedResources++ < TRACED_CALLS + this.host.world.guards.traces;
+    const isTraced = this.tracedResources++ < TRACED_RESOURCES;
     this.possible.set(resource, {
       kind,
       site: isTraced ? this.host.site() : undefined,
@@ -178,13 +176,11 @@ export class DroppedCallbacks {
   }
 
   /** Call it only after the last event. */
-  warnings(): ActorWarning[] {
-    const all = [...this.drops(), ...(this.outside?.warnings() ?? [])];
-    if (this.settledAt === undefined || this.certain.has('a promise')) return all;
-    return [...all, actorWarning('host-async', 'a promise', sourceLine(this.settledAt), UNREAD)];
+  gaps(): ActorWarning[] {
+    return [...this.drops(), ...(this.outside?.gaps() ?? [])];
   }
 
-  /** Returns the warnings about code that did not run. */
+  /** Returns the callbacks that did not run. */
   drops(): ActorWarning[] {
     const requests = [...[...this.certain.values()].flat(), ...this.possible.values()];
     return requests

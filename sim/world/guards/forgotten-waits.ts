@@ -46,10 +46,11 @@ export class ForgottenWaits {
     while (this.created.length > 0 && parts.includes(this.created.at(-1)?.op)) this.created.pop();
   }
 
-  /** A plain `yield` waits, but loses the result and the failure. */
+  /** A plain `yield` waits, but loses the result and the failure. A sleep has neither. */
   yieldedWithoutStar(op: Op<unknown>): void {
     const one = this.created.findLast((other) => other.op === op);
-    if (one !== undefined && this.withoutStar.length < LATER_TRACES) this.withoutStar.push(one);
+    if (one === undefined || one.name === 'ctx.sleep') return;
+    if (this.withoutStar.length < LATER_TRACES) this.withoutStar.push(one);
   }
 
   list(): readonly Created[] {

@@ -1,15 +1,27 @@
-/** The guards of a world's custom actors, and their warnings. */
+/** The guards of a world's custom actors, and what they have found. */
+import { diagnostic, type Diagnostic, type GapCode } from '../../base/diagnostics/diagnostic.ts';
 import { exceptionFor } from '../../base/diagnostics/exceptions.ts';
+import { sourceLines } from '../../base/source-line.ts';
 import { MODEL, type Actor } from '../actor.ts';
 import { ActorGuard } from './actor-guard.ts';
-import { mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
+import { actorWarning, mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
 import type { AsyncObserver } from '../event-loop.ts';
 import { interceptHost } from '../host/calls.ts';
+import { rejectMistakes } from './mistakes.ts';
 import type { Node } from '../node.ts';
 import { PayloadCopier } from './payload-copier.ts';
 import { SharedState } from './shared-state.ts';
 import { SimulatedHost } from '../host/simulated-host.ts';
 import type { World } from '../world.ts';
+
+/** Follows the custom nodes in a run that looks for shared memory. */
+export interface MemoryProbe {
+  /** Called before the code of a node runs, and with undefined before the engine's. */
+  enter(node: Node | undefined): void;
+  acted(node: Node, what: string, data: unknown): void;
+  /** Returns the reply to send. */
+  replied<T>(node: Node, message: string, reply: T): T;
+}
 
 export class Guards {
   /** Present while the host's clocks, randomness, timers and console are simulated. */
@@ -20,11 +32,12 @@ export class Guards {
   readonly fileCode = new Set<string>();
   /** Whether the result lists the fields of the final state. */
   listsState = false;
-  /** The number of each role's first waits and reads of the state that get a stack trace. Set it before adding nodes. */
+  /** The number of each role's first waits that get a stack trace. Set it before adding nodes. */
   traces = 0;
-  /** The mistakes that the command line has found in the scenario's source, or while loading it. */
-  inSource: readonly ActorWarning[] = [];
+  /** What the command line has found in the scenario's source, or while loading it. */
+  inSource: Readonly<Record<'mistakes' | 'gaps', readonly ActorWarning[]>> = { mistakes: [], gaps: [] };
   asyncObserver: AsyncObserver | undefined = undefined;
+  probe: MemoryProbe | undefined = undefined;
   readonly copier: PayloadCopier;
   readonly sharedState = new SharedState();
   hasCustomActors = false;
@@ -35,6 +48,7 @@ export class Guards {
   isObserving = false;
   private readonly world: World;
   private readonly byRole = new Map<string, ActorGuard>();
+  private readonly misuses = new Map<string, ActorWarning>();
   private restoreHost: (() => void) | undefined = undefined;
 
   constructor(world: World, isRecorded: boolean) {
@@ -83,15 +97,6 @@ export class Guards {
     if (this.hasCustomActors) this.simulateHost(true);
   }
 
-  /** Returns the warning about a callback that did not run and is not known to be harmless. Call it only after the run. */
-  droppedCallback(): ActorWarning | undefined {
-    const dropped = mergeActorWarnings([
-      ...(this.host?.dropped.drops() ?? []),
-      ...this.inSource.filter(({ code }) => code === 'host-async'),
-    ]);
-    return dropped.find((one) => exceptionFor(this.world.exceptions, one) === undefined);
-  }
-
   /** Returns the payload that a model sends to node `to`. A custom actor gets a copy, because it may change it. */
   fromModel(from: Node, to: number, message: string, payload: unknown): unknown {
     const { recorder, nodes } = this.world;
@@ -100,14 +105,49 @@ export class Guards {
     return payload;
   }
 
-  /** Call it only after the run. */
+  /** Notes a wrong use of the API by a node, once for each role and subject. `site` is a stack with its line. */
+  noteMisuse({ role }: Node, what: string, text: string, site: Error | undefined): void {
+    const subject = `${role}: ${what}`;
+    if (this.misuses.has(subject) || this.isObserving) return;
+    this.misuses.set(subject, actorWarning('async-api', subject, sourceLines(site, new Error(text))[0], text));
+  }
+
+  /**
+   * Call it only after the last event, like the methods below.
+   * @throws MistakeError if the scenario has a mistake.
+   */
+  rejectMistakes(): void {
+    rejectMistakes(this.mistakes(), this.world.exceptions);
+  }
+
+  /** Returns the gaps that are not accepted. */
+  gaps(): Diagnostic[] {
+    return this.allGaps()
+      .filter((one) => exceptionFor(this.world.exceptions, one) === undefined)
+      .map(({ code, subject, message }) => diagnostic(code as GapCode, subject, message));
+  }
+
+  /** Returns the advice, and the mistakes and gaps that are accepted. Finding a source line may call a handler. */
   warnings(): readonly ActorWarning[] {
+    const { exceptions } = this.world;
+    const advice = [...this.byRole.values()].flatMap((guard) => guard.advice());
     return mergeActorWarnings([
-      ...[...this.inSource, ...(this.host?.warnings() ?? [])].filter(
-        (one) => exceptionFor(this.world.exceptions, one) !== 'intended',
-      ),
-      ...this.sharedState.warnings(),
-      ...[...this.byRole.values()].flatMap((guard) => guard.warnings()),
+      ...advice.filter((one) => exceptionFor(exceptions, one) !== 'intended'),
+      ...[...this.mistakes(), ...this.allGaps()].filter((one) => exceptionFor(exceptions, one) === 'accepted'),
     ]);
+  }
+
+  private mistakes(): ActorWarning[] {
+    return mergeActorWarnings([
+      ...this.inSource.mistakes,
+      ...this.misuses.values(),
+      ...this.sharedState.mistakes(),
+      ...this.world.topology.mistakes(this.hasAsyncNodes),
+      ...[...this.byRole.values()].flatMap((guard) => guard.forgottenWaits()),
+    ]);
+  }
+
+  private allGaps(): ActorWarning[] {
+    return mergeActorWarnings([...this.inSource.gaps, ...(this.host?.gaps() ?? [])]);
   }
 }

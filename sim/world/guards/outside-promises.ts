@@ -39,7 +39,7 @@ export class OutsidePromises {
   }
 
   /** Call it only after the last event. */
-  warnings(): ActorWarning[] {
+  gaps(): ActorWarning[] {
     return [...this.sites]
       .filter(([promise]) => isPending(promise))
       .map(([, site]) => actorWarning('host-async', 'a promise', sourceLine(site), TEXT));

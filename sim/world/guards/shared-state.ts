@@ -2,9 +2,9 @@
  * Separates the objects that `init` or `recover` returns more than once, as in `init: () => ({ ...INITIAL })`.
  *
  * Copying every state would break closures and `===`, so this is copy-on-write. It saves the contents of each object at
- * boot. If a shared object changes, its other holders and later incarnations get a copy of the saved contents, and the run
- * warns. A later run gets the object itself. If it is still as the last run left it, those contents are restored, with a
- * warning. Otherwise the caller has changed it, and it stays as it is.
+ * boot. If a shared object changes, its other holders and later incarnations get a copy of the saved contents. It is a mistake
+ * if that is impossible. A later run gets the object itself. If it is still as the last run left it, those contents are restored.
+ * Otherwise the caller has changed it, and it stays as it is.
  */
 import { builtInTypeOf, copyBuiltIn } from '../../base/built-in.ts';
 import { isObject } from '../../base/objects.ts';
@@ -54,8 +54,8 @@ export class SharedState {
   private readonly shared = new Map<object, Shared>();
   /** By node index, the shared objects to compare after its events. */
   private readonly watched: Set<Shared>[] = [];
-  private readonly found = new Map<string, ActorWarning>();
-  private readonly restored: ActorWarning[] = [];
+  /** The objects that have changed, and that a node could not get a copy of. */
+  private readonly uncopied = new Set<Shared>();
 
   /** Called with the state that `init` or `recover` has just returned. */
   adopt(node: Node): void {
@@ -66,7 +66,7 @@ export class SharedState {
         known.push(place);
         return [];
       }
-      this.restore(place, node);
+      restore(value);
       const contents = contentsOf(value);
       this.saved.set(value, { contents, owner: node });
       return contents;
@@ -89,15 +89,17 @@ export class SharedState {
     }
   }
 
-  warnings(): readonly ActorWarning[] {
-    for (const shared of this.shared.values())
-      if (shared.holders.size > 1 && this.hasChanged(shared)) this.warn(shared, false);
-    // An object that nodes share has its warning in every run, including the first.
-    const shared = [...this.found.values()];
-    return [
-      ...shared,
-      ...this.restored.filter(({ subject }) => !shared.some((one) => subject.startsWith(one.subject))),
-    ];
+  mistakes(): readonly ActorWarning[] {
+    const large = [...this.shared.values()].filter((one) => one.holders.size > 1 && this.hasChanged(one));
+    return [...this.uncopied, ...large].map(({ role, path }) => {
+      const text = `${path} of ${role} is one object for several nodes, or survives a crash, and Orrery cannot copy it: create it inside init and recover`;
+      return actorWarning('shared-state', `${role}: ${path}`, undefined, text);
+    });
+  }
+
+  /** Returns whether an object was in a node's state at its boot. */
+  has(value: object): boolean {
+    return this.saved.has(value);
   }
 
   /** Called when the run has ended. */
@@ -117,18 +119,6 @@ export class SharedState {
     return left;
   }
 
-  /** Undoes what the last run did to an object, unless the caller has changed it since. */
-  private restore(place: Place, { role }: Node): void {
-    const change = changedByRuns.get(place.value);
-    if (change === undefined) return;
-    changedByRuns.delete(place.value);
-    if (![...change.left].every(([part, contents]) => hasContents(part, contents))) return;
-    const path = pathOf(place);
-    setContents(place.value, change.initial);
-    const text = `${path} of ${role} outlives a run, and had the changes of the last one. Orrery undid them: create it inside init and recover`;
-    this.restored.push(actorWarning('shared-state', `${role}: ${path}`, undefined, text));
-  }
-
   private share(place: Place, node: Node): void {
     let shared = this.shared.get(place.value);
     if (shared === undefined) {
@@ -137,8 +127,6 @@ export class SharedState {
       shared = { role: node.role, path: pathOf(place), parts, isWatched: length <= MAX_WATCHED, holders: new Set() };
       this.shared.set(place.value, shared);
       this.hold(shared, this.saved.get(place.value)?.owner as Node);
-      if (parts.some((part) => isInstance(part) && !Object.isFrozen(part) && hasPrivateFields(part)))
-        this.warn(shared, false);
     }
     const isTaken = shared.keeper !== undefined && shared.keeper !== node;
     // Comparing a large object at every first boot would be quadratic, as for a list of all peers.
@@ -171,9 +159,7 @@ export class SharedState {
 
   /** Replaces a shared object in a node's state with a copy of what it was at first. */
   private separate(shared: Shared, node: Node): void {
-    const isCopyable = shared.parts.every(canCopy);
-    this.warn(shared, isCopyable);
-    if (!isCopyable) return;
+    if (!shared.parts.every(canCopy)) return void this.uncopied.add(shared);
     const copies = new Map<unknown, object>(shared.parts.map((part) => [part, blankLike(part)]));
     const replaced = (contents: Contents): Contents => Array.from(contents, (item) => copies.get(item) ?? item);
     for (const [part, copy] of copies) setContents(copy, replaced(this.initial(part as object)));
@@ -185,14 +171,14 @@ export class SharedState {
       return contents;
     });
   }
+}
 
-  private warn({ role, path }: Shared, isCopied: boolean): void {
-    const effect = isCopied ? 'Orrery gave each a copy' : 'It was not copied, so the verdicts may be wrong';
-    const text = `${path} of ${role} is one object for several nodes, or survives a crash. ${effect}: create it inside init and recover`;
-    const subject = `${role}: ${path}`;
-    if (!isCopied || !this.found.has(subject))
-      this.found.set(subject, actorWarning('shared-state', subject, undefined, text));
-  }
+/** Undoes what the last run did to an object, unless the caller has changed it since. */
+function restore(value: object): void {
+  const change = changedByRuns.get(value);
+  if (change === undefined) return;
+  changedByRuns.delete(value);
+  if ([...change.left].every(([part, contents]) => hasContents(part, contents))) setContents(value, change.initial);
 }
 
 function canCopy(value: object): boolean {

@@ -64,6 +64,12 @@ function objectOf({ path, root = globals }: Owner): Properties | undefined {
   return object;
 }
 
+/** Returns the host's own function at a path such as `Date.now`, while a wrapper has replaced it. */
+export function replacedFunction(path: string): HostFunction | undefined {
+  const present = objectOf({ path: path.split('.'), replacements: {} });
+  return present && Reflect.get(present, ORIGINAL);
+}
+
 /** Jest, Vitest and `node:test` give a mock this property, and Sinon the other. */
 const isMock = (given: object): boolean => 'isSinonProxy' in given || Reflect.get(given, 'mock') !== undefined;
 

@@ -1,18 +1,24 @@
 /** The host's clocks, which show virtual time during a run. */
+import { valueAt } from '../../base/collections.ts';
 import { withUtcMark } from '../../base/local-time.ts';
+import { isObject } from '../../base/objects.ts';
 import { callingStub, type HostFunction, type Owner, type Replacement, type Substitute } from './functions.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 const clock = (name: string, call: Substitute): Replacement => ({ call, stubbed: callingStub('host-time', name) });
 
-/** A measurement of the host that has no counterpart in a simulation. */
-const unsimulated = (name: string): Replacement => ({
-  call(host, args, original, self) {
-    const text = `${name} measures the real machine, so the run may not repeat: use performance.now() or Date.now()`;
-    host.warn('host-time', name, text);
-    return Reflect.apply(original, self, args);
-  },
-});
+/** Code takes no virtual time, so it uses no CPU and no other resource. */
+const unused: Replacement = {
+  call: (_host, args, original, self) =>
+    Object.fromEntries(Object.keys(Reflect.apply(original, self, args) as object).map((field) => [field, 0])),
+};
+
+const eventLoopUtilization: Substitute = (host, args) => {
+  const [last, first] = args as ({ readonly idle: number } | undefined)[];
+  const now = host.monotonic / 1_000;
+  const idle = last === undefined ? now : first === undefined ? now - last.idle : last.idle - first.idle;
+  return { idle, active: 0, utilization: 0 };
+};
 
 const hrtime: Substitute = (host, args, original) => {
   if (args[0] !== undefined) original(...args);
@@ -40,6 +46,30 @@ function dateArguments(host: SimulatedHost, args: unknown[], original: HostFunct
 const mark: Substitute = (host, [name, options], original, self) => {
   const { startTime = host.monotonic / 1_000, ...others } = (options ?? {}) as { startTime?: number };
   return original.call(self, name, { ...others, startTime });
+};
+
+/** A measure without an end lasts until now. */
+const measure: Substitute = (host, [name, given, endMark], original, self) => {
+  const options = (isObject(given) ? given : { start: given }) as Record<'start' | 'end' | 'duration', unknown>;
+  const hasEnd =
+    (options.end ?? endMark) !== undefined || (options.start !== undefined && options.duration !== undefined);
+  if (hasEnd) return original.call(self, name, given, endMark);
+  return original.call(self, name, { ...options, end: host.monotonic / 1_000 });
+};
+
+/** The time at which each event of a run was created. Node's own events get theirs when it is first read. */
+const eventTimes = new WeakMap<object, unknown>();
+
+const timeStamp: Substitute = (host, _args, _original, event) =>
+  valueAt(eventTimes, event as object, () => host.monotonic / 1_000);
+
+const eventClass: Replacement = {
+  call: (_host, args, original, self) => Reflect.apply(original, self, args),
+  create(host, instance) {
+    const event = instance();
+    eventTimes.set(event, host.monotonic / 1_000);
+    return event;
+  },
 };
 
 /** `Intl.DateTimeFormat` formats the current time if it gets no date. */
@@ -92,8 +122,8 @@ export const CLOCKS: readonly Owner[] = [
       now: clock('performance.now', performanceNow),
       timeOrigin: { isGetter: true, call: (host) => host.timeOrigin },
       mark: { call: mark },
-      measure: unsimulated('performance.measure'),
-      eventLoopUtilization: unsimulated('performance.eventLoopUtilization'),
+      measure: { call: measure },
+      eventLoopUtilization: { call: eventLoopUtilization },
     },
   },
   {
@@ -105,12 +135,13 @@ export const CLOCKS: readonly Owner[] = [
     replacements: {
       hrtime: clock('process.hrtime', hrtime),
       uptime: clock('process.uptime', (host) => host.monotonic / 1e6),
-      cpuUsage: unsimulated('process.cpuUsage'),
-      resourceUsage: unsimulated('process.resourceUsage'),
+      cpuUsage: unused,
+      resourceUsage: unused,
     },
   },
   { path: ['node:os'], replacements: { uptime: clock('os.uptime', (host) => host.monotonic / 1e6) } },
-  { path: ['Event', 'prototype'], replacements: { timeStamp: { ...unsimulated('event.timeStamp'), isGetter: true } } },
+  { path: ['Event', 'prototype'], replacements: { timeStamp: { call: timeStamp, isGetter: true } } },
+  { path: [], replacements: { Event: eventClass, CustomEvent: eventClass } },
   { path: ['Intl', 'DateTimeFormat', 'prototype'], isNative: true, replacements: FORMATTING },
   {
     path: ['Temporal', 'Now'],

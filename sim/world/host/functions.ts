@@ -31,15 +31,12 @@ export interface Owner {
   readonly replacements: Readonly<Record<string, Replacement>>;
 }
 
-/**
- * Calls a stub, and warns that the run then depends on it. A stub that passes the call on to a simulated function needs no
- * warning.
- */
+/** Calls a stub, which is a gap unless it passes the call on to a simulated function. */
 export const callingStub =
   (code: 'host-random' | 'host-time', name: string): Substitute =>
   (host, args, stub, self) => {
     const { substitutions } = host;
     const result = Reflect.apply(stub, self, args);
-    if (host.substitutions === substitutions) host.warnOfStub(code, name);
+    if (host.substitutions === substitutions) host.noteStub(code, name);
     return result;
   };

@@ -70,7 +70,7 @@ const fill: Substitute = (host, args, original, self) => filled(host, Reflect.ap
 const unseeded = (name: string): Replacement => ({
   call(host, args, original, self) {
     const text = `crypto.${name} does not follow the seed, so the run may not repeat: use a fixed value, or crypto.randomBytes`;
-    host.warn('host-random', `crypto.${name}`, text);
+    host.noteGap('host-random', `crypto.${name}`, text);
     return Reflect.apply(original, self, args);
   },
 });

@@ -3,7 +3,7 @@
  * or a check that reads a library's object, gets true time and a separate stream.
  */
 import { valueAt } from '../../base/collections.ts';
-import { sourceLines } from '../../base/source-line.ts';
+import { sourceLine } from '../../base/source-line.ts';
 import { ms, type Micros } from '../../base/time.ts';
 import { RandomStream } from '../../random/stream.ts';
 import { actorWarning, type ActorWarning } from '../guards/actor-warning.ts';
@@ -17,12 +17,10 @@ const EPOCH_MS = 1_893_456_000_000;
 
 /**
  * Code takes no virtual time, so a loop that waits for the clock would never end. After `freeReads` reads in one event, each
- * further read advances the reader's clocks by `step`. The run warns once they are `noticeable` ahead.
+ * further read advances the reader's clocks by `step`. It is a gap once a node's are `noticeable` ahead.
  */
 const BUSY_WAIT = { freeReads: 10_000, step: 10, noticeable: ms(1) } as const;
 const BUSY_WAIT_TEXT = `a loop waits for the clock, which stands still within an event. After ${BUSY_WAIT.freeReads} reads, Orrery added ${BUSY_WAIT.step} µs for each: use a timer, or limit the loop by a count`;
-const FAKE_TIMERS_TEXT =
-  "the test runner's fake timers are installed, so the run starts at their date, and its clocks and timers then follow virtual time: use real timers to start in 2030";
 
 /** How often a node, or the code outside the nodes, has read a clock in the current event. */
 interface Reader {
@@ -44,6 +42,8 @@ export class SimulatedHost {
   lastTimerId = 0;
   /** The number of calls that a simulated function has handled. */
   substitutions = 0;
+  /** Increases whenever code uses the seed's randomness. */
+  draws = 0;
   /** The time that the test runner's fake timers show, if they are installed. */
   fakeEpochMs: number | undefined = undefined;
   /** The node whose state a check has read last. */
@@ -121,7 +121,6 @@ export class SimulatedHost {
   }
 
   private get epochMs(): number {
-    if (this.fakeEpochMs !== undefined) this.warn('host-time', 'fake timers', FAKE_TIMERS_TEXT);
     return this.fakeEpochMs ?? EPOCH_MS;
   }
 
@@ -138,7 +137,8 @@ export class SimulatedHost {
     }
     if (++reader.reads > BUSY_WAIT.freeReads) {
       reader.busyUntil = Math.max(reader.busyUntil, now) + BUSY_WAIT.step;
-      if (reader.busyUntil - now >= BUSY_WAIT.noticeable) this.warn('host-time', 'busy wait', BUSY_WAIT_TEXT);
+      if (node !== undefined && reader.busyUntil - now >= BUSY_WAIT.noticeable)
+        this.noteGap('host-time', 'busy wait', BUSY_WAIT_TEXT);
     }
     return Math.max(0, reader.busyUntil - now);
   }
@@ -160,6 +160,7 @@ export class SimulatedHost {
 
   private streamOf(streams: Map<Node | undefined, RandomStream>, name: string): RandomStream {
     const { node, world } = this;
+    this.draws++;
     const known = streams.get(node);
     if (known?.seed === world.seed) return known;
     const stream = new RandomStream(world.seed, node === undefined ? name : `${name}/${node.id}`);
@@ -167,31 +168,25 @@ export class SimulatedHost {
     return stream;
   }
 
-  /** Returns the current stack. The user's line may be below many frames of a library. */
   site(): Error {
-    const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
-    Reflect.set(Error, 'stackTraceLimit', 40);
-    const site = new Error('a call of the host');
-    Reflect.set(Error, 'stackTraceLimit', limit);
-    return site;
+    return stackHere();
   }
 
-  /** Warns once about each subject, with the line of its first use. `site` may also return an error of the user's code. */
-  warn(code: ActorWarning['code'], subject: string, text: string, site?: () => Error | undefined): void {
+  /** Notes a gap once for each subject, with the line of its first use. */
+  noteGap(code: 'host-random' | 'host-time', subject: string, text: string): void {
     if (this.found.has(subject) || this.world.guards.isObserving) return;
-    const own = this.site();
-    this.found.set(subject, actorWarning(code, subject, sourceLines(site ? site() : own, own)[0], text));
+    this.found.set(subject, actorWarning(code, subject, sourceLine(this.site()), text));
   }
 
-  warnOfStub(code: 'host-random' | 'host-time', name: string): void {
+  noteStub(code: 'host-random' | 'host-time', name: string): void {
     const source = code === 'host-random' ? 'the seed' : "the node's clock";
     const text = `${name} is replaced by a stub or a spy, so it does not follow ${source}, and the run may not repeat: restore it before the run`;
-    this.warn(code, name, text);
+    this.noteGap(code, name, text);
   }
 
   /** Call it only after the last event. */
-  warnings(): readonly ActorWarning[] {
-    return [...this.found.values(), ...this.dropped.warnings()];
+  gaps(): readonly ActorWarning[] {
+    return [...this.found.values(), ...this.dropped.gaps()];
   }
 }
 
@@ -201,6 +196,15 @@ export function observedUnixMs(node: Node): number {
   if (node.programEpoch !== undefined) return Math.floor((node.programEpoch + wallReading) / 1_000);
   const { host } = node.world.guards;
   return (host?.fakeEpochMs ?? EPOCH_MS) + Math.floor((wallReading + (host?.observedLeadOf(node) ?? 0)) / 1_000);
+}
+
+/** Returns the current stack. The user's line may be below many frames of a library. */
+export function stackHere(): Error {
+  const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
+  Reflect.set(Error, 'stackTraceLimit', 40);
+  const site = new Error('a call of the host');
+  Reflect.set(Error, 'stackTraceLimit', limit);
+  return site;
 }
 
 const newReader = (): Reader => ({ event: -1, reads: 0, busyUntil: 0 });

@@ -101,6 +101,7 @@ x-orrery:
 test('merged and resumed searches have the warnings and operations of a whole one @slow @long', () => {
   const folder = project({
     'compose.yaml': `${API}x-orrery: { load: { users: 1, think: 2s, steps: [{ request: GET /a }, { request: GET /b }] } }`,
+    'orrery.known.yaml': '- { scenario: compose, warning: server-error, subject: GET /b, reason: It is known. }',
     'server.js':
       "require('http').createServer(({ url }, r) => r.writeHead(url === '/b' ? 500 : 200).end()).listen(3000);",
   });
@@ -114,7 +115,7 @@ test('merged and resumed searches have the warnings and operations of a whole on
   search('--schedules 2 --out whole');
   const { sessions, routeWarnings } = coverageIn('whole');
   expect(sessions[0].routes).toMatchObject([{ route: 'GET /a' }, { route: 'GET /b', succeeded: 0, status: 500 }]);
-  expect(routeWarnings).toMatchObject([{ subject: 'GET /b', message: expect.stringContaining('server.js:1') }]);
+  expect(routeWarnings).toMatchObject([{ subject: 'GET /b' }]);
   for (const shard of [1, 2]) search(`--schedules 2 --shard ${shard}/2 --out shard${shard}`);
   search('--schedules 1 --out resumed');
   const outputs = {
@@ -122,7 +123,7 @@ test('merged and resumed searches have the warnings and operations of a whole on
     resumed: search('--schedules 2 --out resumed --resume'),
   };
   for (const [out, { stdout, stderr }] of Object.entries(outputs)) {
-    expect(stdout + stderr).toContain('server.js:1');
+    expect(stdout + stderr).toContain('GET /b responds');
     expect(coverageIn(out)).toMatchObject({ sessions, routeWarnings });
   }
 }, 240_000);

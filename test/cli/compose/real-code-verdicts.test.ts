@@ -110,9 +110,9 @@ test('spent coins, a time that is set once and a lost second line are findings, 
   );
 }, 120_000);
 
-test('a search that tested only the sign-up is undecided, and reports the real rejection and a crash @slow @long', () => {
+test('a search that tested only the sign-up reports the real rejection, and fails for a crash of its exploration @slow @long', () => {
   const { status, experiments, coverage } = search(backend('express/only-sign-up'));
-  expect([status, experiments.tested]).toEqual([3, ['POST /auth/register']]);
+  expect([status, experiments.tested]).toEqual([1, ['POST /auth/register']]);
   const [{ routes, advice }] = coverage.sessions;
   expect(routes.find(({ route }) => route === 'POST /lockers').status).toBe(400);
   expect(advice).toContainEqual(expect.stringMatching(/^POST \/lockers .*400.*`values`/));

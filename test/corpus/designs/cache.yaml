@@ -6,7 +6,7 @@ components:
   users: { type: clients, rate: 10/s, reads: 80%, keys: 10, calls: { api: { timeout: 1s, retries: 1 } } }
   api: { type: server, instances: 2, calls: { prices: { timeout: 500ms } } }
   prices: { type: cache, ttl: 2s, calls: { db: { timeout: 300ms } } }
-  db: { type: sql database }
+  db: { type: sql database, deduplication: yes }
 checks:
   reads: at most 5s stale
   writes: never lost

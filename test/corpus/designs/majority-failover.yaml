@@ -4,7 +4,7 @@ question: Does a failover by majority prevent a split brain?
 duration: 10s
 components:
   users: { type: clients, rate: 8/s, reads: 50%, keys: 10, calls: { db: { timeout: 500ms, retries: 2 } } }
-  db: { type: kv store, replicas: '2, sync', failover: 1s, failover policy: majority }
+  db: { type: kv store, replicas: '2, sync', failover: 1s, failover policy: majority, deduplication: yes }
 checks:
   writes: never lost
   reads: never stale

@@ -13,3 +13,5 @@ components:
 checks:
   availability: 99%
   recovery: within 10s
+intended:
+  lost-work db: The store prefers availability, so a failover may lose writes.

@@ -90,8 +90,8 @@ const NO_ROW = { done: 0, repeated: 0, deadLettered: 0, pending: 0, unknown: 0, 
 function disagreementsWithLedger({ ledger = [] }, { sink, ...counted }) {
   const row = ledger.find(({ component }) => component === sink.name) ?? NO_ROW;
   const missing = row.deadLettered + row.pending + row.unknown + row.lost;
-  // A write that a quorum store has applied again leaves the same row.
-  const overwritten = sink.type === 'quorum store' ? row.repeated : 0;
+  // A write that a store has applied again leaves the same row.
+  const overwritten = sink.type === 'mailer' || sink.type === 'log processor' ? 0 : row.repeated;
   const isEqual =
     row.done + overwritten === counted.once &&
     row.repeated - overwritten === counted.several &&

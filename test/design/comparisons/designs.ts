@@ -164,7 +164,7 @@ function mailerOf(b: Builder): Stage {
 }
 
 function logOf(b: Builder): Stage {
-  const source = b.add('topic', 'partitioned log', { partitions: b.pick(1, 2) });
+  const source = b.add('topic', 'partitioned log', { partitions: b.pick(1, 2), deduplication: 'yes' });
   const commit = b.pick('transactional', 'transactional', 'before', 'after');
   const name = b.add('consumer', 'log processor', { source, commit, instances: b.pick(1, 1, 2), ...b.strain() });
   Object.assign(b.checks, { messages: 'never lost', effects: 'exactly once' });

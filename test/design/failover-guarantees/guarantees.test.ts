@@ -90,5 +90,5 @@ components:
 faults:
   - { partition: [[east, db.1, db.2], [west, db.3]], at: 0s, for: 4s }
 checks: { convergence: within 5s }`;
-  expect(runDesign(design).status).toBe('held');
+  expect(runDesign(design).verdicts[0].status).toBe('held');
 });

@@ -57,7 +57,7 @@ test('a check does not follow an option that the caller ignores', () => {
     'kv store',
     'users: { calls: { it: { optional: yes, for: writes } } }, checks: { reads: never stale }',
   );
-  expect(verdicts.map(({ status }) => status)).toEqual(['held']);
+  expect(verdicts[0].status).toBe('held');
 });
 
 test('an inherited option gets a warning only if no endpoint uses it', () => {

@@ -3,6 +3,7 @@ import { parse, stringify } from 'yaml';
 import { defineComponent, machinesOf, parseDesign, scenarioOf } from '../../../design/index.ts';
 import { serverNode } from '../../../models/server/index.ts';
 import { run } from '../../../sim/index.ts';
+import { acceptingKeys } from '../../../harness/load/accepting.ts';
 
 export type Draft = Readonly<Record<string, unknown>>;
 export type Path = readonly string[];
@@ -53,7 +54,7 @@ const custom = defineComponent(({ calls, options }) => serverNode({ calls, ...(o
 export function runOf(design: Draft) {
   const { design: valid, problems } = parsed(design);
   if (problems.length > 0) throw new Error(problems.map(({ path, message }) => `${path}: ${message}`).join('; '));
-  const scenario = scenarioOf(valid, { custom });
+  const scenario = acceptingKeys(scenarioOf(valid, { custom }), ['ineffective-setting']);
   return { result: run(scenario, { seed: scenario.seed }), machines: machinesOf(valid) };
 }
 

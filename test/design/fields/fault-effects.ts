@@ -9,6 +9,8 @@ import { FAULT_TYPES, type FaultType } from '../../../design/language/fault-type
 import { runWarnings } from '../../../reports/summary/warnings.ts';
 import { run, type RunResult } from '../../../sim/index.ts';
 import { SMALL_DESIGNS } from '../small-designs.ts';
+import { acceptingKeys } from '../../../harness/load/accepting.ts';
+import { acceptingAll } from '../../support/run-design.ts';
 
 type Entry = Record<string, unknown>;
 
@@ -142,22 +144,25 @@ const baselines = new Map<string, unknown>();
 type Outcome = 'shown' | 'unnoticed' | { readonly error: string };
 
 function outcomeOf(design: Entry, section: EffectCase['section'], entry: Entry, seed: string): Outcome {
-  const { design: parsed, problems } = parseDesign(textWith(design, section, entry), 'design');
+  const { design: parsed, problems, warnings: stated } = parseDesign(textWith(design, section, entry), 'design');
   const error = problems[0]?.message;
   if (error !== undefined)
     return /generates no load|has type|has no replica|each key has/.test(error) ? 'shown' : { error };
   const options = { seed, traffic: true };
-  const result = run(scenarioOf(parsed), options);
+  const runOf = (one: typeof parsed) => run(acceptingKeys(acceptingAll(scenarioOf(one)), ['fault-missed']), options);
+  const result = runOf(parsed);
   // An action can add nodes, so its baseline has the same action in the last microsecond.
   const plain = section === 'faults' ? stringify(design) : textWith(design, section, { ...entry, at: '3999.999ms' });
   const key = `${seed} ${plain}`;
-  if (!baselines.has(key))
-    baselines.set(key, measurements(run(scenarioOf(parseDesign(plain, 'design').design), options)));
-  const warnings = runWarnings(result).filter(
-    ({ subject, message }) => subject?.startsWith(ID) || message.includes(`${section}.0`),
-  );
+  if (!baselines.has(key)) baselines.set(key, measurements(runOf(parseDesign(plain, 'design').design)));
+  const warnings = [
+    ...runWarnings(result).filter(
+      ({ subject, message }) => subject?.startsWith(ID) || message.includes(`${section}.0`),
+    ),
+    ...stated.filter(({ path }) => path.startsWith(`${section}.0`)),
+  ];
   if (isDeepStrictEqual(measurements(result), baselines.get(key))) return warnings.length > 0 ? 'shown' : 'unnoticed';
-  const denial = warnings.find(({ message }) => /had no effect$|has no effect/.test(message));
+  const denial = warnings.find(({ message }) => /had no effect($|, so)|has no effect/.test(message));
   return denial === undefined ? 'shown' : { error: `it changed a measurement, despite "${denial.message}"` };
 }
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import { run } from '../../../sim/index.ts';
+import { noticedIn } from '../../support/run-design.ts';
 
 const parse = (options: string) =>
   parseDesign(
@@ -14,11 +15,11 @@ checks: { availability: 50% }`,
     'design',
   );
 const warningsOf = (options: string, params = {}) =>
-  run(scenarioOf(parse(options).design), { seed: '1', params }).diagnostics;
+  noticedIn(run(scenarioOf(parse(options).design), { seed: '1', params }));
 const PATH = 'components.api.calls.auth.backoff';
 
 describe('an option without effect', () => {
-  test('is a warning with a place, and the design runs', () => {
+  test('is a gap with a place, and the design runs', () => {
     expect(parse('backoff: 1s')).toMatchObject({ problems: [], warnings: [{ line: 5, path: PATH }] });
     expect(warningsOf('backoff: 1s')).toMatchObject([
       { subject: PATH, message: expect.stringContaining(`line 5, ${PATH}`) },
@@ -37,6 +38,15 @@ describe('an option without effect', () => {
     expect(warningsOf('backoff: 1s | 2s, timeout: 1s | 2s')).toHaveLength(1);
   });
 
+  test('is not reported if a parameter has switched it off', () => {
+    expect(warningsOf('backoff: 1s, retries: 2', { 'api.auth.retries': '0' })).toEqual([]);
+    expect(warningsOf('backoff: 1s', { 'users.rate': '40/s' })).toHaveLength(1);
+  });
+
+  test.each(['parallel: yes', 'optional: yes, fallback: empty'])('is no gap if it is redundant: %s', (options) => {
+    expect(warningsOf(options)).toEqual([]);
+  });
+
   test('is not reported beside errors', () => {
     expect(parse('backoff: 1s, retries: many')).toMatchObject({ problems: [{ line: 5 }], warnings: [] });
   });
@@ -47,7 +57,7 @@ test.each([
   [{ duration: '2s', 'users.until': '1.9s' }, []],
   [{ duration: '2.5s' }, []],
 ])('with %j, the clients without time for a request are %j', (params, subjects) => {
-  const { diagnostics } = run(scenarioOf(parse('').design), { seed: '1', params });
+  const diagnostics = warningsOf('', params);
   expect(diagnostics.filter(({ code }) => code === 'ineffective-setting').map(({ subject }) => subject)).toEqual(
     subjects,
   );

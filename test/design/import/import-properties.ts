@@ -128,8 +128,13 @@ const asKubernetes = (all) =>
 export function expectToHold(source: string, duration: string): void {
   const { text } = imported(source);
   const { verdicts, operations } = runDesign(text.replace('duration: 40s', `duration: ${duration}`));
+  // The run may end before the first decision of an autoscaler, and the files may show no consumer of a queue.
+  const isExpected = ({ type, scope = '' }) =>
+    scope.endsWith('.autoscale') || (type === 'stuck-work' && text.includes(`No consumer of ${scope} `));
   const problems = [
-    ...verdicts.filter(({ status }) => status !== 'held').map((verdict) => JSON.stringify(verdict).slice(0, 400)),
+    ...verdicts
+      .filter((one) => one.status !== 'held' && !isExpected(one))
+      .map((verdict) => JSON.stringify(verdict).slice(0, 400)),
     ...operations
       .filter(({ outcome, background }) => background !== true && outcome !== 'ok')
       .slice(0, 1)

@@ -90,6 +90,7 @@ function testQuickRestart(numRuns) {
           components: { users: users('db', '0%'), db },
           faults: [{ [kind]: 'db.1', at: `${at}ms`, for: `${down}ms` }],
           checks: { writes: 'never lost' },
+          intended: { 'ambiguous-value': 'The law holds for both readings of `sync`.' },
         },
         seed,
       );

@@ -190,8 +190,11 @@ law(
       );
       const design = { ...base, checks: checksOf(base) };
       const own = `{ crash: ${groupsOf(design).at(-1)[0]}, at: 3s, ${lasts} }`;
+      // A fault near the end may meet no request.
       const verdictsWith = (faults) =>
-        resultOf(withEntries(design, `faults: [${faults}]`)).verdicts.map(({ check, status }) => `${check}: ${status}`);
+        resultOf(withEntries(design, `faults: [${faults}]`))
+          .verdicts.filter(({ type }) => type !== 'fault-missed')
+          .map(({ check, status }) => `${check}: ${status}`);
       expect(verdictsWith([own, unrelated])).toEqual(verdictsWith([own]));
     }),
 );

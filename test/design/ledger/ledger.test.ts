@@ -3,10 +3,10 @@ import { describe, expect, test } from '@jest/globals';
 import { stepsOf } from '../../../explain/trace/steps.ts';
 import { ledgerTable } from '../../../reports/summary/ledger-table.ts';
 import { summariseRun } from '../../../reports/index.ts';
-import { runDesign, statuses } from '../../support/run-design.ts';
+import { noticedIn, runAccepting, runDesign, statuses } from '../../support/run-design.ts';
 
-const simulate = (parts, checks, faults = '', seconds = 8) =>
-  runDesign(`question: Is anything lost?
+const simulate = (parts, checks, faults = '', seconds = 8, runner = runDesign) =>
+  runner(`question: Is anything lost?
 duration: ${seconds}s
 components:
   users: { type: clients, rate: 20/s, reads: 0%, calls: front }
@@ -48,10 +48,10 @@ describe('a message that uses up its attempts', () => {
     expect(notes).toHaveLength(1);
   });
 
-  test('causes one warning if no check covers it', () => {
+  test('causes one violation if no check covers it', () => {
     const result = simulate(parts(), UP, OUTAGE);
-    expect(result.status).toBe('held');
-    expect(result.diagnostics).toMatchObject([
+    expect(result.status).toBe('violated');
+    expect(noticedIn(result)).toMatchObject([
       { code: 'lost-work', subject: 'front', message: expect.stringContaining(String(rowOf(result, 'db').lost)) },
     ]);
   });
@@ -200,7 +200,8 @@ describe('pending work is an excuse', () => {
     ['jobs whose store never returns', 'calls: db', '{ crash: db, at: 4s }', { code: 'overload' }],
   ])('but not for %s', (_name, work, faults, warning) => {
     expect(simulate([...parts(work), DB], MESSAGES, faults, 12).status).toBe('undecided');
-    expect(simulate([...parts(work), DB], UP, faults, 12).diagnostics).toContainEqual(
+    expect(simulate([...parts(work), DB], UP, faults, 12).status).toBe('undecided');
+    expect(simulate([...parts(work), DB], UP, faults, 12, runAccepting).diagnostics).toContainEqual(
       expect.objectContaining({ ...warning, subject: 'front' }),
     );
   });

@@ -44,7 +44,9 @@ export function recordRun(text, seed) {
       };
     },
   };
-  const result = run({ ...scenario, checks: (...args) => [...scenario.checks(...args), recorder] }, { seed });
+  // A repeat of the run would add to the recording.
+  const checks = (...args) => [...scenario.checks(...args), recorder];
+  const result = run({ ...scenario, checks }, { seed, reruns: false });
   const callsTo = (name) => [...calls.values()].filter(({ from, to }) => isOf(name, to) && !isOf(name, from));
   const writesTo = (name) => callsTo(name).filter(({ op }) => op === 'write' || op === 'do');
   return {
@@ -61,6 +63,8 @@ export function recordRun(text, seed) {
   };
 }
 
+/** A component that does not deduplicate stores each attempt under an id of its own. */
+const withoutAttempt = (id) => id?.replace(/\/#\d+$/, '');
 const keyOf = ({ key, operation }) => key ?? operation;
 const valueOf = ({ value, operation }) => value ?? operation;
 const requestOf = (id) => id.split('/')[0];
@@ -194,7 +198,13 @@ export const messagesOf = (recording, log, topic) =>
     .statesOf(log)
     .flatMap(({ replicas = {} }) => Object.entries(replicas))
     .filter(([partition, { role }]) => partition.startsWith(topic) && role === 'leader')
-    .flatMap(([, replica]) => replica.log.map(({ message }) => message));
+    .flatMap(([, replica]) =>
+      replica.log.map(({ message }) => ({
+        ...message,
+        id: withoutAttempt(message.id),
+        body: withoutAttempt(message.body),
+      })),
+    );
 
 export function hasWrongPage({ result }) {
   const lists = result.operations
@@ -247,6 +257,8 @@ export const completionTimes = (recording) =>
 /** The time from the acknowledgement of each write to its arrival in the log of the replica. */
 export const replicationLags = (recording) =>
   recording.acknowledgedBy('target').map((write) => {
-    const index = recording.state('target.2').log.findIndex(({ command }) => command?.operation === write.operation);
+    const index = recording
+      .state('target.2')
+      .log.findIndex(({ command }) => command && withoutAttempt(command.operation) === write.operation);
     return (recording.logged['target.2'][index] ?? Infinity) - write.replied;
   });

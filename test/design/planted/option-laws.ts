@@ -8,7 +8,7 @@ import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import { COMPONENT_TYPES } from '../../../design/language/component-types.ts';
 import { ms, run, type RunResult } from '../../../sim/index.ts';
 import { RandomStream } from '../../../sim/random/stream.ts';
-import { counterOf, requestsBetween, successRate } from '../../support/run-design.ts';
+import { noticedIn, counterOf, requestsBetween, successRate } from '../../support/run-design.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -153,7 +153,7 @@ const LAWS: Record<string, (draft: Draft) => void> = {
     const before = outcomes(d.run());
     d.components[first!]!['priority'] = d.pick('critical', 'low');
     const result = d.run();
-    expect(result.diagnostics.some(({ subject }) => subject.endsWith('.priority'))).toBe(outcomes(result) === before);
+    expect(noticedIn(result).some(({ subject }) => subject.endsWith('.priority'))).toBe(outcomes(result) === before);
   },
 
   'ejected backends get requests only in panic mode'(d) {
@@ -191,7 +191,7 @@ const LAWS: Record<string, (draft: Draft) => void> = {
     d.components[release]!['at'] = 'never';
     Object.assign(d.components[name]!, fields);
     const result = d.run();
-    expect(result.diagnostics.some(({ subject }) => subject.includes(`${name}.${Object.keys(fields)[0]}`))).toBe(
+    expect(noticedIn(result).some(({ subject }) => subject.includes(`${name}.${Object.keys(fields)[0]}`))).toBe(
       time > 3,
     );
     expect(time > 3 || successRate(result) < 1).toBe(true);

@@ -1,6 +1,7 @@
 /** The textbook's results for caches. */
 import { expect, test } from '@jest/globals';
 import { BOTH_WAYS, errorsIn, simulate, statusOf, total } from './yaml.ts';
+import { noticedIn } from '../../support/run-design.ts';
 
 const cached = (
   pattern,
@@ -39,7 +40,8 @@ test.each(['aside', 'through'])(
 
 test('requests need a read-through cache, and bypass one at the side', () => {
   const options = { faults: '{ crash: redis, at: 3s, for: 2s }', checks: 'availability: 95%' };
-  expect(['through', 'aside'].map((pattern) => statusOf(cached(pattern, 'instances: 1', options)))).toEqual(BOTH_WAYS);
+  const statusIn = (pattern) => simulate(cached(pattern, 'instances: 1', options)).verdicts[0].status;
+  expect(['through', 'aside'].map(statusIn)).toEqual(BOTH_WAYS);
 });
 
 test.each(['type: sql database', 'type: kv store, shards: 2, replicas: 1', 'type: quorum store'])(
@@ -116,12 +118,11 @@ test('unflushed writes are pending, and at risk while the store is cut off', () 
   const result = (lasts, checks = 'writes: never lost') =>
     simulate(cached('through', 'write policy: write back', { faults: `{ isolate: db, at: 3s${lasts} }`, checks }));
   expect(['', ', for: 1s'].map((lasts) => result(lasts).status)).toEqual(['undecided', 'held']);
-  const { ledger, diagnostics } = result('', 'availability: 50%');
+  const unchecked = result('', 'availability: 50%');
+  const { ledger } = unchecked;
   expect(ledger[0].pending).toBeGreaterThan(ledger[0].done);
   expect(ledger[0].done).toBeGreaterThan(0);
-  expect(diagnostics).toContainEqual(
-    expect.objectContaining({ code: 'stuck-work', subject: 'redis', cause: 'stalled' }),
-  );
+  expect(noticedIn(unchecked)).toContainEqual(expect.objectContaining({ code: 'stuck-work', subject: 'redis' }));
 });
 
 test('leases prevent a stale refill, and single flight does not', () => {

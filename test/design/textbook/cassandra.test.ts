@@ -15,11 +15,11 @@ test('hints do not count towards a quorum, unless it is sloppy', () => {
 });
 
 test('on the neutral type, hinted handoff implies a sloppy quorum and says so', () => {
-  const texts = ['', ', sloppy quorum: no'].map((more) =>
+  const texts = ['', ', sloppy quorum: yes', ', sloppy quorum: no'].map((more) =>
     ring(`dynamo, nodes: 6, hinted handoff: yes${more}`, 'reads: never stale', SPLIT),
   );
-  expect(texts.map(statusOf)).toEqual(BOTH_WAYS);
-  expect(texts.map((text) => parseDesign(`question: q${text}`, 'design').warnings.length)).toEqual([1, 0]);
+  expect(texts.map(statusOf)).toEqual(['undecided', ...BOTH_WAYS]);
+  expect(texts.map((text) => parseDesign(`question: q${text}`, 'design').warnings.length)).toEqual([1, 0, 0]);
 });
 
 test.each([

@@ -27,7 +27,8 @@ components:
   ${more}
 faults: [${faults}]
 actions: [${actions}]
-checks: { ${checks} }`;
+checks: { ${checks} }
+intended: { unplaced-component: Only the brokers fail. }`;
 
 const NEUTRAL = 'partitioned log';
 const KEPT = 'messages: never lost';
@@ -224,13 +225,13 @@ describe('consumer groups', () => {
 });
 
 test.each([
-  ['log', 'acks: 1, min in sync replicas: 2'],
-  ['log', 'acks: 0, producer retries: 3'],
-  ['group', 'instances: 3'],
-  ['group', 'concurrency: 1, cores: 2'],
-  ['group', 'commit: after, auto commit interval: 1s'],
-])('a %s with `%s` gets a warning', (key, fields) => {
-  expect(scenario({ [key]: fields }).warnings({})).toHaveLength(1);
+  ['log', 'acks: 1, min in sync replicas: 2', 0],
+  ['log', 'acks: 0, producer retries: 3', 0],
+  ['group', 'instances: 3', 0],
+  ['group', 'concurrency: 1, cores: 2', 0],
+  ['group', 'commit: after, auto commit interval: 1s', 1],
+])('a %s with `%s` has %i gaps, because Kafka ignores the same settings', (key, fields, gaps) => {
+  expect(scenario({ [key]: fields }).warnings({})).toHaveLength(gaps);
 });
 
 test.each([

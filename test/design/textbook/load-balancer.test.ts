@@ -1,6 +1,7 @@
 /** The textbook's results for load balancers. */
 import { expect, test } from '@jest/globals';
 import { BOTH_WAYS, errorsIn, simulate, statusOf, total } from './yaml.ts';
+import { noticedIn } from '../../support/run-design.ts';
 
 const balanced = (
   fields,
@@ -69,7 +70,7 @@ test.each(['least connections', 'power of two choices'])(
     const idle = { big: 'instances: 3, service time: 10us', small: 'service time: 10us' };
     expect(Math.abs(shareOfSmall(`policy: ${policy}, weights: { big: 9, small: 1 }`, idle) - 0.1)).toBeLessThan(0.03);
     const warningsOf = (weights) =>
-      simulate(balanced(`policy: ${policy}, weights: ${weights}`, { users: 'until: 2s' })).diagnostics.length;
+      noticedIn(simulate(balanced(`policy: ${policy}, weights: ${weights}`, { users: 'until: 2s' }))).length;
     expect(['{ big: 90%, small: 10% }', '{ big: 9, small: 1 }'].map(warningsOf)).toEqual([1, 0]);
   },
 );
@@ -89,7 +90,7 @@ components:
   lb: { type: load balancer, policy: ${policy}, calls: api }
   api: { type: server, instances: 3 }
 checks: { availability: 50% }`);
-    return [[1, 2, 3].filter((n) => total(result, `api.${n}`, 'served') > 0).length, result.diagnostics.length];
+    return [[1, 2, 3].filter((n) => total(result, `api.${n}`, 'served') > 0).length, noticedIn(result).length];
   };
   expect(outcomeOf('users: 30, keys: 1')).toEqual([3, 0]);
   expect(outcomeOf('users: 1, think time: 50ms')).toEqual([1, 0]);

@@ -80,7 +80,7 @@ test('a limit per user follows the users of a closed loop, and the keys of an op
 
 test('a limit per endpoint or client warns if there is only one', () => {
   const warns = (per, users) =>
-    simulate(limited(`per: ${per}`, { users })).diagnostics.some(({ subject }) => subject === 'components.gate.per');
+    simulate(limited(`per: ${per}`, { users })).verdicts.some(({ scope }) => scope === 'components.gate.per');
   expect([warns('endpoint', 'rate: 5/s'), warns('client', 'users: 5')]).toEqual([true, true]);
   expect(warns('endpoint', 'rate: 5/s, endpoints: { a: 50%, b: 50% }')).toBe(false);
 });
@@ -124,7 +124,7 @@ test('a sliding window counter admits a small limit, unless it rounds up', () =>
 });
 
 test.each(['token bucket', 'leaky bucket', 'sliding window counter'])('a %s takes a large daily limit', (name) => {
-  expect(statusOf(limited(`algorithm: ${name}`, { users: 'rate: 30/s' }).replace('20/s', '1000003/day'))).toBe('held');
+  expect(statusOf(limited(`algorithm: ${name}`, { users: 'rate: 10/s' }).replace('20/s', '1000003/day'))).toBe('held');
 });
 
 test('the peak of a saturated leaky bucket is a whole window', () => {
@@ -148,7 +148,7 @@ test('shared counters survive the outage of each zone in turn', () => {
       }).replace('20/s', '20/min'),
     );
   const results = [', store instances: 1', ''].map(result);
-  expect(results.map(({ status }) => status)).toEqual(BOTH_WAYS);
+  expect(results.map(({ verdicts }) => verdicts[0].status)).toEqual(BOTH_WAYS);
   expect(results.map((one) => total(one, 'gate', 'failed-closed') > 0)).toEqual([true, false]);
 });
 

@@ -12,7 +12,7 @@ checks: { ${checks} }`;
 
 test.each(['kv store', 'sql database'])('a %s that fails over without a majority has a split brain', (type) => {
   const text = (policy) => divided(`type: ${type}, replicas: 2, failover policy: ${policy}`, 'primaries: at most one');
-  expect(['no majority', 'majority'].map(text).map(statusOf)).toEqual(BOTH_WAYS);
+  expect(['no majority', 'majority'].map((policy) => simulate(text(policy)).verdicts[0].status)).toEqual(BOTH_WAYS);
 });
 
 test.each(['writes: never lost', 'reads: linearizable', 'primaries: at most one'])(
@@ -34,7 +34,7 @@ checks: { ${checks} }`;
 test('Raft needs a majority', () => {
   const text = (instances) =>
     single(`type: etcd, instances: ${instances}`, 'recovery: within 2s', '{ crash: [db.1, db.2], at: 3s }');
-  expect([3, 5].map(text).map(statusOf)).toEqual(BOTH_WAYS);
+  expect([3, 5].map((instances) => simulate(text(instances)).verdicts[0].status)).toEqual(BOTH_WAYS);
 });
 
 test.each(['read your writes: always', 'monotonic reads: always'])('a lagging replica breaks `%s`', (check) => {

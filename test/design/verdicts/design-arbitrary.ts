@@ -129,8 +129,8 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
   (b) => ({ name: b.add('quorum store', b.serviceTime()), checks: ['writes'], stores: true }),
   queueOf,
   queueWithFailures,
-  (b) => ({ name: b.add('payment service'), checks: ['payments'] }),
-  (b) => ({ name: b.add('courier', b.serviceTime()), checks: ['effects'] }),
+  (b) => ({ name: b.add('payment service', { 'idempotency keys': 'durable' }), checks: ['payments'] }),
+  (b) => ({ name: b.add('courier', { ...b.serviceTime(), deduplication: 'yes' }), checks: ['effects'] }),
   (b) => ({
     name: b.add('webhook receiver', { ...b.serviceTime(), ack: b.pick('after storing', 'immediately') }),
     checks: ['effects'],

@@ -5,10 +5,12 @@ import { summariseRun } from '../../../reports/index.ts';
 import { crash, run, topologyOf } from '../../../sim/index.ts';
 import { applicableChecks, designText, subsystems } from './design-arbitrary.ts';
 import { scenarioFrom } from '../../support/run-design.ts';
+import { acceptingKeys } from '../../../harness/load/accepting.ts';
 
 /** A canary at this load needs minutes to finish, so the runs do not wait for their releases. */
 function runDesign(text, options = {}) {
-  const scenario = scenarioFrom(text);
+  // The generator also puts settings where they have no effect.
+  const scenario = acceptingKeys(scenarioFrom(text), ['ineffective-setting']);
   const steadyState = (built) => ({ ...scenario.steadyState(built), rollouts: [] });
   return run({ ...scenario, steadyState }, { seed: 'design', ...options });
 }

@@ -115,7 +115,7 @@ describe('reads', () => {
     const parts = (callee) => [
       shop(`calls: { ${calls} }`),
       `staff: { type: clients, rate: 5/s, reads: 0%, keys: 10, calls: ${callee} }`,
-      'back: { type: server, endpoints: { a: { calls: orders } } }',
+      ...(calls.startsWith('back') ? ['back: { type: server, endpoints: { a: { calls: orders } } }'] : []),
       'audit: { type: server }',
       'memo: { type: cache }',
       ...STORES,
@@ -158,7 +158,7 @@ describe('reads', () => {
       'events: { type: queue }',
       ORDERS,
     ];
-    expect(runDesign(design(parts, FRESH, '', MIX)).status).toBe('held');
+    expect(runDesign(design(parts, FRESH, '', MIX)).verdicts[0].status).toBe('held');
   });
 
   test('of a spare store are stale once it is used', () => {

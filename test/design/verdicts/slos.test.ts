@@ -222,7 +222,7 @@ network: { latency: 1us }
 components:
   users: { type: clients, rate: 10/s, reads: 0%, until: 5s, calls: jobs }
   users-2: { type: clients, rate: [0/s, 100/s from 3s, 0/s from 4s], reads: 0%, calls: jobs }
-  jobs: { type: queue }
+  jobs: { type: queue, deduplication: yes }
   sidekiq: { type: workers, queue: jobs, service time: 40ms }
 checks: { queue delay: p99 < 1s for users and users-2 }`);
     const started = new Map(result.operations.filter((one) => one.background).map((one) => [one.input, one.invokedAt]));
@@ -259,7 +259,7 @@ checks: { replication lag: ${limit} }`);
   });
 
   test('does not wait for a primary that has failed', () => {
-    expect(lagged('p90 < 2s', '[{ kill: db.1, at: 3s }]').status).toBe('held');
+    expect(lagged('p90 < 2s', '[{ kill: db.1, at: 3s }]').verdicts[0].status).toBe('held');
   });
 });
 

@@ -1,7 +1,7 @@
 /** A check that a longer run would violate is undecided, and the run that it advises violates it. */
 import { describe, expect, test } from '@jest/globals';
 import { capacity } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom, statuses } from '../../support/run-design.ts';
+import { noticedIn, runDesign, scenarioFrom, statuses } from '../../support/run-design.ts';
 
 const design = (rate, components, rest, duration = '12s') => `
 question: Would a longer run pass?
@@ -77,7 +77,7 @@ test('poison messages leave the delay undecided if they accumulate', () => {
   const workers = 'w: { type: workers, queue: front, service time: 15ms, poison messages: 15% }';
   const at = (attempts) => {
     const front = `front: { type: queue, visibility timeout: 1s, max attempts: ${attempts} }`;
-    return runDesign(design('20/s', [front, workers], 'checks: { queue delay: p95 < 5s }')).status;
+    return runDesign(design('20/s', [front, workers], 'checks: { queue delay: p95 < 5s }')).verdicts[0].status;
   };
   expect([at(2), at(100)]).toEqual(['held', 'undecided']);
 });
@@ -143,24 +143,32 @@ describe('a release', () => {
 
   test('that has finished, or never becomes ready, is judged', () => {
     expect(release('startup time: 1s, drain: 1s', SURGE).status).toBe('held');
-    expect(release('drain: 1s', `${SURGE}, startup time: never`).status).toBe('held');
+    expect(statuses(release('drain: 1s', `${SURGE}, startup time: never`)).availability).toBe('held');
   });
 });
 
-test.each([
-  ['availability: 99.99%', 30_000],
-  ['error rate: < 0.1%', 3_000],
-  ['p99.9: 1s', 3_000],
-  ['availability: 99%', undefined],
-  ['availability: 100%', undefined],
-])('300 requests for %s need %s', (check, needed) => {
-  const { diagnostics, status } = runDesign(
-    design('30/s', ['front: { type: server, error rate: 0.001% }'], `checks: { ${check} }`),
-  );
-  expect(status).toBe('held');
-  expect(diagnostics).toMatchObject(
-    needed === undefined ? [] : [{ code: 'short-run', message: expect.stringMatching(new RegExp(` ${needed}$`)) }],
-  );
+describe('an SLO with too few requests', () => {
+  const resultOf = (check, errors, load = '30/s') =>
+    runDesign(design(load, [`front: { type: server, error rate: ${errors} }`], `checks: { ${check} }`), { seed: '2' });
+
+  test.each(['availability: 99.9%', 'error rate: < 0.1%', 'p99.9: 1s'])('holds in a longer run: %s', (check) => {
+    expect(resultOf(check, '0.001%')).toMatchObject({ status: 'held', diagnostics: [] });
+  });
+
+  test('is undecided if the longer run misses it', () => {
+    expect(resultOf('availability: 99.9%', '0.5%', '3/s').verdicts).toMatchObject([
+      { status: 'undecided', reason: 'worsening' },
+    ]);
+  });
+
+  test('is undecided if the longer run would be too large @slow', () => {
+    expect(noticedIn(resultOf('availability: 99.99999%', '0.000001%'))).toMatchObject([{ code: 'short-run' }]);
+  });
+
+  test('gets a longer load if its load is finite', () => {
+    const statusWith = (errors) => resultOf('availability: 99.9%', errors, '5/s, until: 3s').status;
+    expect(['0.001%', '0.5%'].map(statusWith)).toEqual(['held', 'undecided']);
+  });
 });
 
 test.each([
@@ -180,16 +188,6 @@ test.each([
   while (!step.done) step = search.next();
   expect(step.value.highest).toBeLessThanOrEqual(25);
   expect(step.value.highest).toBeGreaterThan(19);
-});
-
-test('a few requests suffice for availability if none can fail by chance, but not for any target', () => {
-  const warningsOf = (server, target) =>
-    runDesign(design('50/s', [`front: { type: server${server} }`], `checks: { availability: ${target} }`)).diagnostics;
-  expect(warningsOf('', '99.9%')).toEqual([]);
-  expect(warningsOf(', error rate: 0.01%', '99.9%')).toMatchObject([
-    { code: 'short-run', message: expect.stringContaining('3000') },
-  ]);
-  expect(warningsOf('', '99.99%')).toMatchObject([{ code: 'short-run', message: expect.stringContaining('30000') }]);
 });
 
 test('windows are undecided if an aggregator stays down, and hold if it returns @slow', () => {

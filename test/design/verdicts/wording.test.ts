@@ -121,7 +121,7 @@ test('a scenario and its audits can add warnings as strings', () => {
     },
   });
   const { diagnostics } = run({ ...scenario, warnings: () => ['mine'], audits: ({ ledger }) => [extended(ledger)] });
-  expect(diagnostics.map(({ code }) => code)).toEqual(['custom', 'stuck-work', 'custom']);
+  expect(diagnostics.map(({ code }) => code)).toEqual(['custom', 'custom']);
 });
 
 test('warnings with the same message keep their own codes and subjects', () => {

@@ -1,24 +1,23 @@
-/** Work that piles up gives a warning or leaves its check undecided. */
+/** Work that piles up leaves a run undecided. */
 import { describe, expect, test } from '@jest/globals';
 import { runWarnings } from '../../../reports/index.ts';
 import { runDesign } from '../../support/run-design.ts';
 import { design, warningsOf } from './warned-design.ts';
 
-test('a dead letter that nothing consumes is a warning, unless it is a poison message', () => {
-  const text = (share, ...others) =>
+test('a dead letter that nothing consumes is a metric', () => {
+  const text = (share) =>
     design([
-      ...others,
       'api: { type: server, calls: jobs }',
       'jobs: { type: queue, visibility timeout: 100ms, max attempts: 2, dead letter queue: parked }',
       'parked: { type: queue }',
       `worker: { type: workers, queue: jobs, ${share} }`,
     ]);
-  expect(warningsOf(text('error rate: 20%'))).toEqual(['stuck-work jobs']);
-  expect(warningsOf(text('error rate: 20%', 'operator: { type: workers, queue: parked }'))).toEqual([]);
+  expect(runDesign(text('error rate: 20%')).ledger[0].deadLettered).toBeGreaterThan(0);
+  expect(warningsOf(text('error rate: 20%'))).toEqual([]);
   expect(warningsOf(text('poison messages: 2%'))).toEqual([]);
 });
 
-test('writes in a store that stays down are a warning without a check', () => {
+test('writes in a store that stays down are a gap without a check', () => {
   const text = (end) =>
     design(['api: { type: server, calls: db }', 'db: { type: kv store }'], {
       users: 'reads: 0%, until: 4s',
@@ -28,7 +27,7 @@ test('writes in a store that stays down are a warning without a check', () => {
   expect(warningsOf(text(', for: 1s'))).toEqual([]);
 });
 
-test('a release whose instances never become ready is a warning', () => {
+test('a release whose instances never become ready is a gap', () => {
   const text = (time) =>
     design([
       'api: { type: load balancer, calls: app }',
@@ -51,13 +50,13 @@ describe('a reserve that the load uses up', () => {
     expect([limited('3000/min'), stocked(3000)].map((text) => runDesign(text).status)).toEqual(['held', 'held']);
   });
 
-  test('is a warning if it is a quota that runs out later', () => {
+  test('is a gap if it is a quota that runs out later', () => {
     expect(warningsOf(limited('900/min'))).toEqual(['overload api']);
     expect(warningsOf(limited('3000/min'))).toEqual([]);
   });
 });
 
-test('an overloaded server that no request waits for is a warning @slow', () => {
+test('an overloaded server that no request waits for is a gap @slow', () => {
   const text = (time) =>
     design(
       [

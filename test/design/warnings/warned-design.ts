@@ -1,6 +1,5 @@
-/** Builds small designs, and returns the codes and subjects of the warnings of those that violate no check. */
-import { expect } from '@jest/globals';
-import { runDesign } from '../../support/run-design.ts';
+/** Builds small designs, and returns the codes and subjects of what the default checks and audits notice. */
+import { noticedIn, runDesign } from '../../support/run-design.ts';
 
 export const design = (
   components,
@@ -13,8 +12,4 @@ components:
 faults: [${faults}]
 checks: { ${checks} }`;
 
-export function warningsOf(text) {
-  const { verdicts, diagnostics } = runDesign(text);
-  expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
-  return diagnostics.map(({ code, subject }) => `${code} ${subject}`);
-}
+export const warningsOf = (text) => noticedIn(runDesign(text)).map(({ code, subject }) => `${code} ${subject}`);

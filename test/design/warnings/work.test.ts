@@ -1,4 +1,4 @@
-/** Work that is lost, repeated, reordered, half done or stuck gives a warning, and its harmless counterpart gives none. */
+/** Work that is lost, repeated, reordered, half done or stuck is reported, and its harmless counterpart is not. */
 import { describe, expect, test } from '@jest/globals';
 import { runDesign } from '../../support/run-design.ts';
 import { design, warningsOf } from './warned-design.ts';
@@ -13,8 +13,8 @@ describe('effects that happen twice', () => {
     'bank: { type: payment service, idempotency keys: ignored }',
   ];
 
-  test('a second charge is a warning without a check', () => {
-    expect(warningsOf(design(billing('400ms')))).toEqual(['repeated-work bank', 'repeated-work bills']);
+  test('a second charge fails without a check', () => {
+    expect(warningsOf(design(billing('400ms')))).toEqual(['repeated-work bank']);
     expect(warningsOf(design(billing('30s')))).toEqual([]);
   });
 
@@ -45,8 +45,11 @@ describe('a retry after a late response', () => {
       const [{ repeated, done, acknowledged }] = ledger;
       expect(repeated).toBeGreaterThan(0);
       expect(done + repeated).toBe(acknowledged);
-      expect(warningsOf(text(`${store}, deduplication: no`))).toEqual(['repeated-work db']);
-      expect(runDesign(text(store))).toMatchObject({ ledger: [{ repeated: 0 }], diagnostics: [] });
+      expect(warningsOf(text(`${store}, deduplication: no`))).toEqual([]);
+      expect(runDesign(text(`${store}, deduplication: yes`))).toMatchObject({
+        ledger: [{ repeated: 0 }],
+        diagnostics: [],
+      });
     },
   );
 
@@ -54,7 +57,7 @@ describe('a retry after a late response', () => {
     const { ledger, diagnostics } = runDesign(text('type: partitioned log, deduplication: no'));
     expect(ledger[0].repeated).toBeGreaterThan(0);
     expect(diagnostics).toEqual([]);
-    expect(runDesign(text('type: partitioned log')).ledger[0].repeated).toBe(0);
+    expect(runDesign(text('type: partitioned log, deduplication: yes')).ledger[0].repeated).toBe(0);
   });
 
   test('is not confused with the write of a second component', () => {
@@ -67,25 +70,25 @@ describe('a retry after a late response', () => {
   });
 });
 
-test('jobs that are routinely processed twice are a warning @slow', () => {
+test('jobs that run again without a second effect are a metric @slow', () => {
   const text = (timeout) =>
     design([
       `api: { type: queue, visibility timeout: ${timeout} }`,
       'worker: { type: workers, queue: api, concurrency: 40, latency: 300ms }',
     ]);
-  expect(warningsOf(text('200ms'))).toEqual(['repeated-work api']);
-  expect(warningsOf(text('5s'))).toEqual([]);
+  expect(warningsOf(text('200ms'))).toEqual([]);
+  expect(['200ms', '5s'].map((time) => rowOf(text(time), 'api').repeated > 0)).toEqual([true, false]);
 });
 
-test("a repeated effect in the system's own database is a warning @slow", () => {
+test("a repeated effect in the system's own database fails @slow", () => {
   const text = (inbox) =>
     design([
       'api: { type: queue, visibility timeout: 250ms }',
       `w: { type: workers, queue: api, concurrency: 20, latency: exponential 100ms, inbox: ${inbox}, calls: db }`,
       'db: { type: sql database }',
     ]);
-  expect(warningsOf(text('no'))).toEqual(['repeated-work w', 'repeated-work api']);
-  expect(warningsOf(text('yes'))).toEqual(['repeated-work api']);
+  expect(warningsOf(text('no'))).toEqual(['repeated-work w']);
+  expect(warningsOf(text('yes'))).toEqual([]);
 });
 
 test('redeliveries that a fault causes are no warning @slow', () => {
@@ -119,13 +122,14 @@ describe('deferred work for a plain server', () => {
   });
 });
 
-test.each(['optional: yes', 'fallback: empty'])('writes that a call with %s drops are a warning', (option) => {
+test.each(['optional: yes', 'fallback: empty'])('writes that a call with %s drops are a metric', (option) => {
   const text = (faults) =>
     design([`api: { type: server, calls: { audit: { ${option}, timeout: 50ms } } }`, 'audit: { type: kv store }'], {
       faults,
     });
-  expect(warningsOf(text('{ isolate: audit, at: 3s, for: 2s }'))).toEqual(['lost-work audit']);
-  expect(warningsOf(text(''))).toEqual([]);
+  const isolated = text('{ isolate: audit, at: 3s, for: 2s }');
+  expect(rowOf(isolated, 'audit').optionalLost).toBeGreaterThan(0);
+  expect(warningsOf(isolated)).toEqual([]);
 });
 
 test('a projection that skips gaps loses events, and one that tracks them does not @slow', () => {
@@ -142,7 +146,7 @@ checks: { writes: never lost }`;
   expect(done).toBe(acknowledged);
 });
 
-test('the dropped messages of a second publisher are a warning, unless the queue keeps both', () => {
+test('the dropped messages of a second publisher are lost, unless the queue keeps both', () => {
   const text = (fields) =>
     design([
       'api: { type: server, calls: [one, two] }',
@@ -151,8 +155,8 @@ test('the dropped messages of a second publisher are a warning, unless the queue
       `jobs: { type: queue${fields} }`,
       'worker: { type: workers, queue: jobs }',
     ]);
-  for (const fields of ['', ', deduplication: yes']) expect(warningsOf(text(fields))).toEqual(['lost-work jobs']);
-  expect(warningsOf(text(', deduplication: no'))).toEqual([]);
+  expect(warningsOf(text(', deduplication: yes'))).toEqual(['lost-work jobs']);
+  expect(warningsOf(text(''))).toEqual([]);
 });
 
 test('an older write that replaces a newer one is a warning if the clients share keys @slow', () => {
@@ -170,7 +174,7 @@ test('an older write that replaces a newer one is a warning if the clients share
   expect(warningsOf(text('no', ''))).toEqual([]);
 });
 
-test('windows that are counted twice are a warning without their check @slow', () => {
+test('windows that are counted twice fail without their check @slow', () => {
   const text = (emit) =>
     design(
       [
@@ -276,9 +280,9 @@ test('a provider that has never answered is skipped if its fallback takes every 
 });
 
 test.each([
-  [1, 'violated', []],
-  [200, 'held', ['repeated-work']],
-])('a repeated write is a warning unless a check of reads reports it: %i keys', (keys, status, codes) => {
+  [1, 'violated'],
+  [200, 'held'],
+])('a repeated write fails only if a read returns it: %i keys', (keys, status) => {
   const result = runDesign(`question: q
 duration: 4s
 components:
@@ -288,5 +292,5 @@ components:
 faults: [{ link delay: api -> db, by: 500ms, at: 2s, for: 200ms }]
 checks: { reads: linearizable }`);
   expect(result.ledger[0].repeated).toBeGreaterThan(0);
-  expect([result.status, result.diagnostics.map(({ code }) => code)]).toEqual([status, codes]);
+  expect([result.status, result.diagnostics.map(({ code }) => code)]).toEqual([status, []]);
 });

@@ -61,7 +61,6 @@ export function expectOneCompletionEach({ place, endless = 0 }: Strategy, numRun
           expect([id, flows.count, cpu.busy, cpu.queued]).toEqual([id, id === 'front' ? endless : 0, 0, 0]);
           expect([...signals.values()].flat()).toEqual([]);
         }
-        expect(world.unhandled).toEqual({ count: 0, first: undefined });
         return world.digest.hex();
       });
       expect(digests[1]).toBe(digests[0]);

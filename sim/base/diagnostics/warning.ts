@@ -1,6 +1,6 @@
 /** A warning is data. Code reads its `code` and `subject`, and only people read its `message`. */
-import { groupBy } from './collections.ts';
-import type { AdviceCode } from './diagnostics/diagnostic.ts';
+import { groupBy } from '../collections.ts';
+import { ruleOf, type AdviceCode } from './diagnostic.ts';
 
 export interface Warning {
   /** Identifies the kind of warning, such as `lost-work`. It stays the same in later releases. */
@@ -40,18 +40,22 @@ export const warningKey = ({ code, subject, cause }: Identity): string =>
 export const onePerSubject = <W extends Identity>(all: readonly W[]): W[] =>
   [...groupBy(all, warningKey).values()].map(([first]) => first as W);
 
+export const isAdvice = ({ code }: Identity): boolean => ruleOf(code).severity === 'advice';
+
 const WORK_CODES = [
   'lost-work',
   'repeated-work',
   'reordered-work',
   'half-done-work',
-  'hidden-duplicates',
   'wrong-result',
   'hanging-operation',
   'late-recovery',
 ];
 
-/** Returns whether a warning is about harm that no fault excuses, or that outlasts the faults. The commands that inject their own faults report these. */
+/**
+ * Returns whether a warning is about harm that no fault excuses, or that outlasts the faults. The commands that inject their
+ * own faults report these. A violation is a warning only if it is accepted.
+ */
 export const isAboutWork = ({ code }: Identity): boolean => WORK_CODES.includes(code);
 
 /** A warning that a team has accepted. Without a `cause`, it accepts all causes. */

@@ -1,5 +1,5 @@
 /** The fields of an undecided verdict. */
-import type { GapCode } from './diagnostics/diagnostic.ts';
+import type { GapCode } from './diagnostic.ts';
 
 /** Why a check is undecided. These codes are stable, unlike the messages. */
 export type UndecidedCode =
@@ -19,7 +19,6 @@ export type UndecidedCode =
   | 'only-errors'
   | 'stale-repro'
   | 'simulation-gap'
-  | 'dropped-callback'
   | 'inconclusive'
   | GapCode;
 

@@ -1,0 +1,166 @@
+/**
+ * Reads and writes what the language hides: the variables of closures, and private fields. It uses V8's inspector on the same thread,
+ * which responds synchronously.
+ *
+ * The inspector can read a closure, but not change it. So a function gets a breakpoint, whose condition V8 evaluates in the
+ * function's scope at its next call. The condition hands over an accessor, and is false, so the code never pauses.
+ */
+import { valueAt } from '../../base/collections.ts';
+import { authorOf, type Author } from '../../base/source-line.ts';
+import { stackHere } from '../../world/host/simulated-host.ts';
+import { builtIn, canInterrupt, hasInspector, isDebugged, realProcess } from '../hangs/interrupt.ts';
+
+const newSession = () => new (builtIn('node:inspector').Session)();
+type Session = ReturnType<typeof newSession>;
+
+/** The inspector's handle of a value. */
+interface RemoteObject {
+  readonly objectId?: string;
+  readonly value?: unknown;
+}
+
+interface Property {
+  readonly name: string;
+  readonly value?: RemoteObject;
+}
+
+interface Location {
+  readonly scriptId: string;
+  readonly lineNumber: number;
+  readonly columnNumber?: number;
+}
+
+/** For a variable, `owner` is ignored. */
+export interface Accessor {
+  get(owner?: object): unknown;
+  set(value: unknown, owner?: object): void;
+}
+
+export interface FunctionFacts {
+  /** Undefined for a native or bound function. */
+  readonly author: Author | undefined;
+  /** Identifies its source, which the closures from one factory have in common. */
+  readonly location: string;
+  /** The function and the values that `bind` has fixed. */
+  readonly bound: readonly unknown[];
+  /** Returns copies of its scopes, the innermost first. */
+  scopes(): Readonly<Record<string, unknown>>[];
+}
+
+type Receiver = (name: string, accessor: Accessor) => void;
+
+/** The inspector's scripts find the exchange on `process`, and conditions on `Symbol`, because Jest gives a test its own `process`. */
+const KEY = 'orrery.closures';
+
+const accessorOf = (name: string): string =>
+  name.startsWith('#')
+    ? `{ get: (owner) => owner.${name}, set: (value, owner) => owner.${name} = value }`
+    : `{ get: () => ${name}, set: (orrery$value) => ${name} = orrery$value }`;
+
+/** The URLs of the thread's scripts by their ids. */
+const urls = new Map<string, string>();
+
+export class Closures {
+  private readonly session: Session;
+  private isDebugging = false;
+  private readonly exchange = { value: undefined as unknown, receivers: [] as Receiver[] };
+  private readonly own = stackHere();
+
+  /** Returns undefined in a browser, under a debugger, and where Node forbids the inspector. */
+  static open(): Closures | undefined {
+    if (!canInterrupt() || !hasInspector() || isDebugged()) return undefined;
+    try {
+      const session = newSession();
+      session.connect();
+      return new Closures(session);
+    } catch {
+      return undefined;
+    }
+  }
+
+  private constructor(session: Session) {
+    this.session = session;
+    for (const holder of [realProcess(), Symbol])
+      Object.defineProperty(holder, Symbol.for(KEY), { value: this.exchange, configurable: true });
+    session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
+    // The user's code may have a `debugger` statement.
+    session.on('Debugger.paused', () => this.post('Debugger.resume', {}));
+  }
+
+  /** It lists all scripts, which takes some milliseconds. */
+  private startDebugging(): void {
+    if (!this.isDebugging) this.post('Debugger.enable', {});
+    this.isDebugging = true;
+  }
+
+  close(): void {
+    this.session.disconnect();
+    for (const holder of [realProcess(), Symbol]) Reflect.deleteProperty(holder, Symbol.for(KEY));
+  }
+
+  private post<T>(method: string, params: object): T | undefined {
+    let response: object | undefined;
+    this.session.post(method, params, (_, result) => (response = result));
+    return response as T | undefined;
+  }
+
+  private idOf(value: object): string | undefined {
+    this.exchange.value = value;
+    const expression = `process[Symbol.for('${KEY}')].value`;
+    return this.post<{ result: RemoteObject }>('Runtime.evaluate', { expression })?.result.objectId;
+  }
+
+  /** Returns undefined for a primitive. */
+  private objectOf(remote: RemoteObject | undefined): unknown {
+    if (remote?.objectId === undefined) return undefined;
+    const functionDeclaration = `function () { process[Symbol.for('${KEY}')].value = this; }`;
+    this.post('Runtime.callFunctionOn', { objectId: remote.objectId, functionDeclaration });
+    return this.exchange.value;
+  }
+
+  private hiddenOf(value: object): Partial<Record<'internalProperties' | 'privateProperties', Property[]>> {
+    return this.post('Runtime.getProperties', { objectId: this.idOf(value), ownProperties: true }) ?? {};
+  }
+
+  /** Returns the objects in the private fields of an instance or a class. */
+  privateObjectsOf(owner: object): unknown[] {
+    return (this.hiddenOf(owner).privateProperties ?? []).map(({ value }) => this.objectOf(value));
+  }
+
+  factsOf(callee: object): FunctionFacts {
+    const { internalProperties = [] } = this.hiddenOf(callee);
+    const slot = (key: string): RemoteObject | undefined =>
+      internalProperties.find(({ name }) => name === `[[${key}]]`)?.value;
+    const at = slot('FunctionLocation')?.value as Location | undefined;
+    const scopes = (): Readonly<Record<string, unknown>>[] =>
+      Array.from((this.objectOf(slot('Scopes')) ?? []) as ArrayLike<{ description: string; object: never }>)
+        .filter(({ description }) => description !== 'Global')
+        .map(({ object }) => object);
+    const bound = ['TargetFunction', 'BoundThis', 'BoundArgs'].map((key) => this.objectOf(slot(key)));
+    return { author: at && authorOf(this.fileOf(at), this.own), location: JSON.stringify(at), bound, scopes };
+  }
+
+  /** The command line bundles a scenario with its packages. */
+  private fileOf({ scriptId, lineNumber, columnNumber = 0 }: Location): string {
+    if (!urls.has(scriptId)) this.startDebugging();
+    const url = valueAt(urls, scriptId, () => '');
+    const entry =
+      url.startsWith('file:') && builtIn('node:module').findSourceMap(url)?.findEntry(lineNumber, columnNumber);
+    return entry && 'originalSource' in entry ? entry.originalSource : url;
+  }
+
+  /**
+   * Passes an accessor for each name to `receive`, at every call of a function with this source. A name that starts with `#` is a
+   * private field. Returns the function that stops it.
+   */
+  atCalls(callee: object, names: readonly string[], receive: Receiver): () => void {
+    this.startDebugging();
+    const receiver = `Symbol[Symbol.for('${KEY}')].receivers[${this.exchange.receivers.push(receive) - 1}]`;
+    const condition = `${names.map((name) => `${receiver}('${name}', ${accessorOf(name)})`).join()}, false`;
+    const breakpoint = this.post<object>('Debugger.setBreakpointOnFunctionCall', {
+      objectId: this.idOf(callee),
+      condition,
+    });
+    return () => void (breakpoint && this.post('Debugger.removeBreakpoint', breakpoint));
+  }
+}
