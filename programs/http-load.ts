@@ -26,7 +26,8 @@ import {
 import type { Call, LoadGenerator, LoadOptions, LoadRequests, LoadTlsOptions } from './clients/load/options.ts';
 import { logPlainExchange } from './clients/sessions/plain-exchanges.ts';
 import { RouteNames } from './clients/load/route-names.ts';
-import { credentialMasker, maskingErrors } from './secrets/load-credentials.ts';
+import { maskingErrors } from '../sim/secrets/credentials.ts';
+import { credentialMasker } from '../sim/secrets/registry.ts';
 
 /** A request of `httpLoad`. */
 export interface HttpLoadRequest {

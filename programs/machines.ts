@@ -138,7 +138,7 @@ export const machinesIn =
       ) as never;
     } catch (error) {
       // A search also builds worlds that it does not run.
-      throw secrets.mask(error);
+      throw secrets.registry.mask(error);
     }
   };
 

@@ -4,7 +4,7 @@ import { isGenerator } from './async/incarnation.ts';
 import { actorOf, type Main } from './async/node-actor.ts';
 import type { AnyProtocol, AsyncNode, Untyped, WebOptions } from './async/node-api.ts';
 import { callerFolder, mainOfFile } from './async/node-file.ts';
-import { copyMessage } from './async/payloads.ts';
+import { copyData } from './async/payloads.ts';
 import { ConfigError } from './base/errors.ts';
 import { isObject } from './base/objects.ts';
 import { oneOf } from './base/one-of.ts';
@@ -93,8 +93,9 @@ function mainOf(world: World, given: unknown): Main {
   if (typeof browser !== 'boolean') throw new ConfigError('asyncNodes.browser', browser, 'true or false');
   const origin = { folder: callerFolder(), field: 'asyncNodes.main', parameter: 'node', isBrowser: browser };
   const load = mainOfFile(world, main, origin);
-  if (!browser) return (node, { loop }) => load(loop)(node, copyMessage(loop, config));
-  return (node, { loop }) => runPage(loop, () => load(loop, browserGlobals(loop))(node, copyMessage(loop, config)));
+  if (!browser) return (node, { loop }) => load(loop)(node, copyData(loop, config, 'the option', 'config'));
+  return (node, { loop }) =>
+    runPage(loop, () => load(loop, browserGlobals(loop))(node, copyData(loop, config, 'the option', 'config')));
 }
 
 /**

@@ -21,7 +21,8 @@ export {
 } from './base/time.ts';
 export { ConfigError, SimulationError } from './base/errors.ts';
 export { assert, unreachable } from './base/assert.ts';
-export { canonicalJson, copyOf, type Opaque } from './base/json.ts';
+export { canonicalJson } from './base/values/json.ts';
+export { copyOf } from './base/values/copy-of.ts';
 export { byName } from './base/by-name.ts';
 export * as maths from './base/maths.ts';
 

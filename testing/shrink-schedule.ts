@@ -2,7 +2,7 @@
  * Shrinks fault schedules by removing, shortening and weakening faults. Faults keep their ids and therefore their
  * random streams, so the remaining ones behave as before.
  */
-import { canonicalJson } from '../sim/base/json.ts';
+import { canonicalJson } from '../sim/base/values/json.ts';
 import { ms, type Micros } from '../sim/base/time.ts';
 import { NODE, PEER, sinceFault } from '../sim/faults/core/fault-step.ts';
 import type { Fault } from '../sim/faults/core/fault.ts';

@@ -3,6 +3,7 @@
  * @throws ConfigError if one is malformed or repeats a name.
  */
 import { byName, ConfigError } from '../../sim/index.ts';
+import { withoutSecrets } from '../../harness/load/secrets.ts';
 
 export function parseParamArguments(words: readonly string[]): Readonly<Record<string, unknown>> {
   const params = byName<unknown>();
@@ -13,5 +14,5 @@ export function parseParamArguments(words: readonly string[]): Readonly<Record<s
     if (Object.hasOwn(params, name)) throw new ConfigError('--param', word, `${name} only once`);
     params[name] = word.slice(at + 1);
   }
-  return params;
+  return Object.assign(params, withoutSecrets(params));
 }

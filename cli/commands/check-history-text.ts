@@ -2,7 +2,7 @@
  * Formats the verdict on a recorded history: the message, the conflicting operations and the reasons for the conflict.
  */
 import type { ChalkInstance } from 'chalk';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import type { Witness } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { HistoryFormat } from '../../sim/history/read/history-format.ts';

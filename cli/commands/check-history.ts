@@ -3,7 +3,7 @@ import { Chalk } from 'chalk';
 import type { checkHistoryOptions } from '../args/check-history-options.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import { autoDetectingReader, HISTORY_FORMATS, type HistoryFormat } from '../../sim/history/read/history-format.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';

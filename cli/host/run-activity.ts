@@ -115,13 +115,17 @@ export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: Transferabl
   Object.defineProperty(globalThis, Symbol.for(SAMPLE), { value: sample });
   disableDefaultHangGuard();
   exemptWith((slow) => pulse.paused(slow));
-  parentPort?.on('message', ({ task, buffer }: { task: T; buffer: SharedArrayBuffer }) => {
-    pulse ??= new Heartbeat(buffer);
-    world = undefined;
-    const transfer: Transferable[] = [];
-    work(task, pulse, transfer)
-      .finally(countTask)
-      .then((result) => parentPort?.postMessage({ result }, transfer))
-      .catch((error: unknown) => parentPort?.postMessage({ error: (error as Error | null)?.stack ?? String(error) }));
-  });
+  parentPort?.on(
+    'message',
+    ({ task, buffer, variables }: { task: T; buffer: SharedArrayBuffer; variables: object }) => {
+      Object.assign(process.env, variables);
+      pulse ??= new Heartbeat(buffer);
+      world = undefined;
+      const transfer: Transferable[] = [];
+      work(task, pulse, transfer)
+        .finally(countTask)
+        .then((result) => parentPort?.postMessage({ result }, transfer))
+        .catch((error: unknown) => parentPort?.postMessage({ error: (error as Error | null)?.stack ?? String(error) }));
+    },
+  );
 }

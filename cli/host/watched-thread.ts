@@ -2,6 +2,7 @@
 import type { Worker } from 'node:worker_threads';
 import { locate } from './thread-location.ts';
 import { Heartbeat, LostWorker, watch, type TimeoutSource } from './watchdog.ts';
+import { secretVariables } from '../../harness/load/secrets.ts';
 
 const DEATHS = { 'process-exit': 'ended its process', 'out-of-memory': 'used up the memory of its worker' };
 
@@ -16,6 +17,7 @@ function haltAll(): void {
 }
 
 export class WatchedThread {
+  #variables: object | undefined;
   readonly #worker: Worker;
   readonly #pulse = new Heartbeat();
   #death: Error | undefined;
@@ -52,7 +54,8 @@ export class WatchedThread {
     if (this.#death !== undefined) throw this.#death;
     const pulse = this.#pulse;
     pulse.reset();
-    this.#worker.postMessage({ task, buffer: pulse.buffer });
+    this.#variables ??= secretVariables();
+    this.#worker.postMessage({ task, buffer: pulse.buffer, variables: this.#variables });
     if (busy.add(pulse).size === 1) process.on('exit', haltAll);
     const stop = watch(pulse, timeout, (lost) => this.#settle?.(lost));
     const response = await new Promise<Response | Error>((resolve) => (this.#settle = resolve));

@@ -50,7 +50,7 @@ export const readsFiles = (bundle: string): boolean => bundle.includes(READER);
 /** The data files of one loaded bundle. */
 export class DataFiles {
   private readonly folder: string;
-  private readonly contents = new Map<string, Buffer>();
+  readonly contents = new Map<string, Buffer>();
   /** The digest of each file or listing that has been read, by its path relative to the scenario file. */
   private digests = new Map<string, string>();
 

@@ -2,7 +2,7 @@
  * Detects two causes of false violations in a history: an undeclared initial value, such as 0, and a type mismatch,
  * such as reading "1" after writing 1.
  */
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import { transactionSteps, type Operation } from '../../sim/history/operation.ts';
 
 const READS = ['read', 'get'];

@@ -38,6 +38,8 @@ import { withSimulatedHost } from './loading-host.ts';
 import { singleScenario } from './single-scenario.ts';
 import { terminalOf } from '../host/terminal.ts';
 import { unusedFlows } from './unused-flows.ts';
+import { secretsOfBundle, secretsOfFile, withSecrets } from '../../harness/load/secrets.ts';
+import { type Secret } from '../../sim/secrets/values.ts';
 
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 
@@ -200,7 +202,10 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
   const inSource = { mistakes: unusedFlows(bundle), gaps: dropped };
   const scenarios = list.map((one) =>
     accepting(
-      withWorld(data.recordedIn(checkScenario(one, path), bundle), ({ guards }) => (guards.inSource = inSource)),
+      withSecrets(
+        withWorld(data.recordedIn(checkScenario(one, path), bundle), ({ guards }) => (guards.inSource = inSource)),
+        secretsTaker(plain, data),
+      ),
       bundle,
     ),
   );
@@ -208,6 +213,17 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
   scenarios.forEach(watchSharedMemory);
   const several = list.length > 1 && { namesInFile: scenarios.map(({ name }) => name) };
   return scenarios.map((scenario) => ({ scenario, file, given: path, code, bundle, inputs: data.paths, ...several }));
+}
+
+/** Returns a function that returns the secrets of the code once, and those of each data file once it has been read. */
+function secretsTaker(bundle: string, { contents }: DataFiles): () => readonly Secret[] {
+  let taken = -1;
+  return () => {
+    const own = taken < 0 ? secretsOfBundle(bundle) : [];
+    const files = taken === contents.size ? [] : [...contents].slice(Math.max(0, taken));
+    taken = contents.size;
+    return [...own, ...files.flatMap(([path, bytes]) => secretsOfFile(path, bytes.toString()))];
+  };
 }
 
 async function codeDigest(bundle: string, data: DataFiles): Promise<string> {
@@ -276,7 +292,8 @@ async function bundleOf(
     if (errors.length > 0) throw Object.assign(new Error('a missing function'), { errors });
     const paths = Object.keys(built.metafile.inputs);
     const bundle = withCommonJsVariables(built.outputFiles[0]?.text ?? '', new Set(paths));
-    return { bundle, inputs: paths.map((path) => resolve(dirname(file), path)) };
+    // esbuild appends the attributes of an import to its path.
+    return { bundle, inputs: paths.map((path) => resolve(dirname(file), path.replace(/ with \{.*\}$/, ''))) };
   } catch (error) {
     const [first] =
       (error as { errors?: { text: string; location?: { file: string; line: number; column: number } | null }[] })

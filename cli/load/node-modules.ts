@@ -29,6 +29,8 @@ export default promises;`,
 const required = (id: string): string => `import builtin from 'node:${id}'; module.exports = builtin;`;
 
 const BUILT_IN = new RegExp(`^node:|^(${builtinModules.join('|')})$`);
+/** A scenario's own files can import these too, for the parts that do no I/O. */
+const OFTEN_IN_MEMORY = ['sqlite', 'worker_threads'];
 const RESOLVING = 'orrery.dataFiles';
 
 export const nodeModulesPlugin: Plugin = {
@@ -42,7 +44,8 @@ export const nodeModulesPlugin: Plugin = {
         : await build.resolve(path, { kind, resolveDir, pluginData: RESOLVING });
       if (installed?.errors.length === 0) return installed;
       const id = idOf(path);
-      if (hasIo(id) && isInPackages(importer)) return { path: id, namespace: 'without-io' };
+      if (hasIo(id) && (isInPackages(importer) || OFTEN_IN_MEMORY.includes(id)))
+        return { path: id, namespace: 'without-io' };
       if (hasIo(id) && !(id in DATA_MODULES)) return undefined;
       const isWrapped = id in DATA_MODULES || kind === 'require-call';
       return isWrapped ? { path: id, namespace: 'data-files' } : { path: `node:${id}`, external: true };

@@ -2,7 +2,7 @@
 import { readdirSync, statSync, type Dirent } from 'node:fs';
 import { join } from 'node:path';
 import picomatch from 'picomatch/posix.js';
-import { isIgnored, rulesAbove, rulesIn, type Rules } from './gitignore.ts';
+import { isIgnored, rulesAbove, rulesIn, type Rules } from '../../harness/host/gitignore.ts';
 
 export interface Found {
   /** The absolute paths, sorted. */

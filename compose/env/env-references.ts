@@ -5,8 +5,7 @@
 import { unique } from '../../project/base/data.ts';
 import { baseName } from '../../project/base/sources.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
-import { literalVariablesIn, variablesIn, withChanges } from '../../programs/secrets/env-text.ts';
-import { secretsIn } from '../../programs/secrets/values.ts';
+import { literalVariablesIn, variablesIn, withChanges, secretsIn } from '../../programs/secrets/env-text.ts';
 import type { EnvFiles } from './secrets.ts';
 
 interface Source {

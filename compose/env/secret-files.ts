@@ -1,9 +1,8 @@
 /** Remembers the env files and Compose `secrets` that planning reads. The scenario refers to them, and masks their values. */
 import type { Project } from '../../project/compose/project.ts';
 import { baseName, type Files } from '../../project/base/sources.ts';
-import { isEnvFile, originalOf } from '../../programs/secrets/env-text.ts';
-import { Mask } from '../../programs/secrets/mask.ts';
-import { secretsIn } from '../../programs/secrets/values.ts';
+import { isEnvFile, originalOf, secretsIn } from '../../programs/secrets/env-text.ts';
+import { Mask } from '../../sim/secrets/mask.ts';
 
 export interface SecretFiles extends Files {
   /** The text of each file, by its absolute path. */

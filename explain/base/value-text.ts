@@ -1,5 +1,5 @@
 /** Formats the values of operations and parameters as one short line. */
-import { orderedJson } from '../../sim/base/comparable.ts';
+import { orderedJson } from '../../sim/base/values/comparable.ts';
 
 /** Truncates a string to `most` characters and appends its original length. */
 function withLength(text: string, most = 80): string {

@@ -1,7 +1,7 @@
 /** Applies the vocabulary that a model declares. A custom actor has none: its phases are guessed, and all its data matters. */
 import { isObject } from '../../sim/base/objects.ts';
 import { isActivity, phaseRank, type PhaseRank } from '../../sim/base/phases.ts';
-import { isPlainRecord } from '../../sim/base/same-data.ts';
+import { isPlainRecord } from '../../sim/base/values/kinds.ts';
 import { NEVER } from '../../sim/base/time.ts';
 import type { StatePath } from '../../sim/trace/state-changes.ts';
 import type { TraceData } from '../../sim/trace/trace.ts';

@@ -4,7 +4,7 @@ import { divergentFieldOf } from '../../sim/search/trials/determinism.ts';
 import { repeatOptionsOf, repeatRecorded } from './repeat-run.ts';
 
 const ADVICE =
-  'Check whether an actor or a library keeps state in a module’s variable. If only an object’s internals differ, give it a snapshot() method that returns its data';
+  'Check whether an actor or a library keeps state in a module’s variable. If only an object’s internals differ, give it a toJSON() method that returns its data';
 
 /** State that alternates between runs can make one repetition agree. */
 const REPETITIONS = 2;

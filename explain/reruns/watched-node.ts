@@ -1,8 +1,11 @@
 /** Notes where the code of a custom node uses its state and its API during one turn. */
-import { builtInTypeOf } from '../../sim/base/built-in.ts';
+import { builtInTypeOf, factsOf } from '../../sim/base/values/kinds.ts';
 import { isObject } from '../../sim/base/objects.ts';
 import type { Node } from '../../sim/world/node.ts';
-import { isGetter } from '../../sim/world/guards/user-objects.ts';
+import { isGetter } from '../../sim/base/values/kinds.ts';
+import { Closures, type PrivateUse } from '../../sim/run/shared-memory/closures.ts';
+import { withRealHost } from '../../sim/world/host/calls.ts';
+import { valueAt } from '../../sim/base/collections.ts';
 
 /** A turn's line is that of its last use of the highest rank. One that only reads has returned at its last read. */
 export const RANK = { wait: 0, read: 1, send: 2, useOfChanged: 3, write: 4, journalWrite: 5 } as const;
@@ -164,5 +167,51 @@ const watchAsync: Watcher = (node, turn) => {
   };
 };
 
+type Listener = (use: PrivateUse) => void;
+
+/** The breakpoints of a run stay until it ends, because setting them is slow. */
+class PrivateUses {
+  readonly listeners = new Set<Listener>();
+  private readonly closures = withRealHost(Closures.open);
+  private readonly prototypes = new Set<object>();
+
+  constructor({ cleanUps }: Node['world']) {
+    cleanUps.push(() => this.closures?.close());
+  }
+
+  follow(instance: object): void {
+    const receive: Listener = (use) => this.listeners.forEach((listener) => listener(use));
+    for (
+      let own = Object.getPrototypeOf(instance);
+      own && !this.prototypes.has(own);
+      own = Object.getPrototypeOf(own)
+    ) {
+      this.prototypes.add(own);
+      for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(own)))
+        if (key !== 'constructor' && typeof value === 'function')
+          withRealHost(() => this.closures?.atPrivateUses(value, receive));
+    }
+  }
+}
+
+const privateUses = new WeakMap<object, PrivateUses>();
+
+/** Neither a proxy nor an accessor sees a private field. */
+const watchPrivateFields: Watcher = ({ state, world }, turn) => {
+  if (!hasFields(state) || !factsOf(state).hasPrivateFields) return () => {};
+  const uses = valueAt(privateUses, world, () => new PrivateUses(world));
+  const listener: Listener = ({ owner, name, value, isAssigned }) => {
+    if (owner !== state) return;
+    if (isAssigned) turn()?.assigned(name);
+    else turn()?.read(name, value);
+  };
+  uses.follow(state);
+  uses.listeners.add(listener);
+  return () => void uses.listeners.delete(listener);
+};
+
 /** Observes a node until the returned function is called. Watchers must be stopped in reverse order. */
-export const watch: Watcher = (node, turn) => (node.eventLoop === undefined ? watchActor : watchAsync)(node, turn);
+export const watch: Watcher = (node, turn) => {
+  const stops = [watchPrivateFields(node, turn), (node.eventLoop === undefined ? watchActor : watchAsync)(node, turn)];
+  return () => stops.forEach((stop) => stop());
+};

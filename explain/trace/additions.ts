@@ -3,7 +3,7 @@
  * nodes had never done before them. Measure a change with `npm run bench:steps`.
  */
 import { isObject } from '../../sim/base/objects.ts';
-import { isSameData } from '../../sim/base/same-data.ts';
+import { isSameData } from '../../sim/base/values/same-data.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import { causalPast } from '../facts/causal-past.ts';

@@ -2,7 +2,7 @@
  * The rules that lead from a step to earlier events which explain it, although no message links them.
  * Measure a change with `npm run bench:steps`.
  */
-import { isSameData } from '../../sim/base/same-data.ts';
+import { isSameData } from '../../sim/base/values/same-data.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import { notableChanges, type Analysis } from './interest.ts';
 import { overlaps } from './writers.ts';

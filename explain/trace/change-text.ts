@@ -1,6 +1,6 @@
 /** Describes the changes of an event as a diff, with one line for each field that matters. */
 import { groupBy } from '../../sim/base/collections.ts';
-import { isSameData } from '../../sim/base/same-data.ts';
+import { isSameData } from '../../sim/base/values/same-data.ts';
 import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
 import { counted, grouped } from '../base/quantity.ts';
 import { compactValue } from './compact-value.ts';

@@ -1,5 +1,5 @@
 /** Formats a payload or a part of a state in few characters: `{key: x, cell: {at: 3722869, value: c1.18}}`. */
-import { builtInTypeOf } from '../../sim/base/built-in.ts';
+import { builtInTypeOf } from '../../sim/base/values/kinds.ts';
 import { truncate } from '../../sim/base/text.ts';
 import { NEVER } from '../../sim/base/time.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the messages that a node had gathered from its peers when it acted, and the one whose value it used. */
 import { countAtMost } from '../../sim/base/binary-search.ts';
 import { valueAt } from '../../sim/base/collections.ts';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import { memoize } from '../base/memoize.ts';
 import type { Events } from './events.ts';
 

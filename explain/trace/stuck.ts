@@ -1,6 +1,6 @@
 /** Explains a liveness violation by what the watched nodes keep repeating, or by what they are still waiting for. */
 import { appendTo } from '../../sim/base/collections.ts';
-import { isSameData } from '../../sim/base/same-data.ts';
+import { isSameData } from '../../sim/base/values/same-data.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
 import type { StateRead } from '../../sim/trace/trace.ts';

@@ -1,10 +1,11 @@
-/** Reads the source files that reports may show: those of the user's project, and no package's. */
+/** Reads the source files that reports may show: those of the user's project, unless git ignores them, and no package's. */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { SourceReader } from '../../explain/reruns/handler-lines.ts';
 import { findUp } from '../host/find-up.ts';
 import type { LoadedScenario } from '../load/loaded-scenario.ts';
+import { isIgnoredFile } from '../host/gitignore.ts';
 
 /** A larger file is probably generated. */
 const MAX_FILE_BYTES = 200_000;
@@ -30,7 +31,7 @@ export function projectSources({ file, folder }: Pick<LoadedScenario, 'file' | '
       const project = projectOf(file === undefined ? realpathSync(folder as string) : dirname(realpathSync(file)));
       const parts = relative(project, path).split(sep);
       if (!isInside(project, path) || parts.includes('node_modules') || !CODE.test(path)) return undefined;
-      if (statSync(path).size > MAX_FILE_BYTES) return undefined;
+      if (statSync(path).size > MAX_FILE_BYTES || isIgnoredFile(path)) return undefined;
       return { name: parts.join('/'), text: readFileSync(path, 'utf8') };
     } catch {
       // A source map can name a file that does not exist.

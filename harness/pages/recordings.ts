@@ -2,7 +2,7 @@
  * Repeats runs of programs with a trace and a call log, which is two or three times as expensive as a plain run. The
  * last recordings are kept, so that one run confirms a finding and then provides its evidence and its report.
  */
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import {
   parseSchedule,
   replayOptionsOf,

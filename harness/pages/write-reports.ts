@@ -60,6 +60,7 @@ import { sourcesOf } from '../../explain/reruns/handler-lines.ts';
 import { isDebugged } from '../host/debugger.ts';
 import { sourceFor } from '../load/source-fields.ts';
 import { divergenceText } from '../../explain/reruns/divergence.ts';
+import { reasonToOmitCode } from '../load/secrets.ts';
 
 /**
  * The content of a run's HTML report: the recorded trace, or only the inputs from which the browser repeats the run.
@@ -199,11 +200,13 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
   const { result, replayCommand, regression } = entry;
   const repro = reproOf(result, sourceFor(one, folder));
   const record = recordingOf(result);
-  const script = one.pageScript;
-  const kind = kindFor(one, place.kind);
+  const omitted = one.pageScript === undefined ? undefined : reasonToOmitCode(one, result.params);
+  const script = omitted === undefined ? one.pageScript : undefined;
+  const kind = omitted === undefined ? kindFor(one, place.kind) : 'recorded';
+  const earlier = kind === kindFor(one, place.kind) ? place.recorded : undefined;
   // A repeated run has only the instants of the faults, and not the steps that started them, nor any analysis.
   const recorded = {
-    ...(place.recorded ?? repeatForPage(one, result, kind)),
+    ...(earlier ?? repeatForPage(one, result, kind)),
     question: result.question,
     expectation: result.expectation,
     faults: result.faults,
@@ -240,6 +243,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     related: relatedReports(one, result.seed, folder, place.planned),
     repro,
     sources,
+    omitted,
     ...known,
     ...(regression && { regression }),
     ...(entry.docker && { docker: entry.docker }),

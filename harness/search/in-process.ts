@@ -32,6 +32,7 @@ import { acceptingKeys } from '../load/accepting.ts';
 import { entryOf, searchFileOf, withReportRuns, type SearchEnd } from './search-results.ts';
 import { DivergenceWatch } from './divergence-watch.ts';
 import { messageOf } from '../host/error-location.ts';
+import { withoutSecrets, withSecrets } from '../load/secrets.ts';
 
 export interface InProcessArguments extends Pick<
   PlanArguments,
@@ -55,10 +56,10 @@ export interface InProcessPlan extends SearchPlan {
 export function planInProcess(given: Scenario, args: InProcessArguments): InProcessPlan {
   const folder = process.cwd();
   const policy = { strict: false, accepted: acceptedWarnings({ scenario: given, folder }) };
-  const scenario = acceptingKeys(given, policy.accepted.map(warningKey));
+  const scenario = acceptingKeys(withSecrets(given), policy.accepted.map(warningKey));
   const loaded = {
     one: { scenario, folder },
-    params: readParams(scenario.params, args.params),
+    params: readParams(scenario.params, withoutSecrets(args.params ?? {})),
     limit: Infinity,
   };
   if (hasPrograms(topologyOf(scenario, loaded.params)))

@@ -1,7 +1,7 @@
 /** Runs jobs, and collects their suspects and the reasons why some gave no verdict. */
 import { exceptionFor } from '../../sim/base/diagnostics/exceptions.ts';
 import { stableName } from '../../sim/base/violation-names.ts';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
 import type { Suspect, UntestedSubject } from '../../sim/world/experiment.ts';
 import { UnrestorableState } from '../clients/load/service-state.ts';

@@ -8,7 +8,7 @@ import type { SequenceStep } from '../clients/exploration/to-steps.ts';
 import type { Exchange } from '../clients/sessions/exchange.ts';
 import { SECOND } from '../clients/sessions/session.ts';
 import type { Task } from '../clients/sessions/task.ts';
-import { jsonOf, textOf } from '../clients/sessions/template.ts';
+import { textOf } from '../clients/sessions/template.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
 import { footprintOf, tableOf } from './calls.ts';
 import { callOf, evidenceOf, excerpt, requestOf, type Finding } from './findings.ts';
@@ -18,6 +18,7 @@ import { cellsOf } from './outcomes.ts';
 import type { Case } from './plan.ts';
 import { excuseOf, SHORT_LIFE } from './rules.ts';
 import { shapeOf, withGivenNames } from './scripts.ts';
+import { parseJson } from '../../sim/base/values/json-text.ts';
 
 const MAX_KEYS = 6;
 const MAX_FIELDS = 5;
@@ -57,7 +58,7 @@ export const cacheKeysOf = (lab: Lab, read: Reading): string[] =>
   keysReadBy(lab, read).filter((key) => !lab.habits.notCaches.includes(tableOf(key)));
 
 const fieldsOf = ({ exchange }: Reading): ReadonlyMap<string, unknown> =>
-  cellsOf(isOk(exchange) ? { '': jsonOf(exchange?.body ?? '') ?? exchange?.body } : { status: exchange?.status });
+  cellsOf(isOk(exchange) ? { '': parseJson(exchange?.body ?? '') ?? exchange?.body } : { status: exchange?.status });
 
 function differingFields(a: Reading, b: Reading): string[] {
   const x = fieldsOf(a);

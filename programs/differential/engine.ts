@@ -83,7 +83,7 @@ export class ExperimentEngine extends ExploringEngine {
   protected override *run(): Task {
     const { world } = this.shared;
     const { stage, plan: given } = world.experiment as ExperimentTask;
-    const plan = secretsOf(world).unmask(given) as Plan;
+    const plan = secretsOf(world).registry.unmask(given) as Plan;
     const run = experimentRunOf(world);
     if (run.settings.oracles.length === 0 && stage === 'survey') return this.end();
     const services = yield* this.readyServices();

@@ -7,11 +7,11 @@ import { hostOf, type Service } from '../clients/exploration/visitor.ts';
 import { asList, flatten, propertiesOf } from '../clients/openapi/schema.ts';
 import { isWrite, succeeded } from '../clients/sessions/exchange.ts';
 import { isWriteStep, routeOf } from '../clients/sessions/step-resources.ts';
-import { jsonOf } from '../clients/sessions/template.ts';
 import { writeRoutesOf } from '../clients/sessions/writes.ts';
 import type { Operation } from './plan.ts';
 import { withFreshValues } from './scripts.ts';
 import { withEachFlagFlipped } from './values.ts';
+import { parseJson } from '../../sim/base/values/json-text.ts';
 
 const MAX_MODES = 3;
 
@@ -100,7 +100,7 @@ export function signUpOf(services: readonly Service[]): Operation[] {
     const name = service.sessions[session]?.identity.username ?? '';
     if (typeof request?.body !== 'string' || settings.account !== undefined || !request.body.includes(name)) return [];
     const rename = (text: string): string => text.replaceAll(name, `{{new.${name}}}`);
-    const body = jsonOf(rename(request.body));
+    const body = parseJson(rename(request.body));
     const form = [...new URLSearchParams(request.body)].map(([key, value]) => [key, rename(value)] as const);
     const step = {
       request: `${request.method} ${request.path}`,

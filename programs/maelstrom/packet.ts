@@ -1,21 +1,20 @@
 /** A Maelstrom message as the payload of a simulated message. */
-import type { Opaque } from '../../sim/index.ts';
 import type { Cascade } from './cascade.ts';
 import { toPlain } from './protocol/json.ts';
 import { formatMessage, type Message } from './protocol/message.ts';
 
 const LONGEST_NAME = 60;
 
-export class Packet implements Opaque {
+export class Packet {
   readonly message: Message;
   readonly cascade: Cascade;
-  private readonly id: number;
+  readonly #id: number;
   /** The line that its sender printed, if that is a program. */
   private readonly source: string | undefined;
 
   constructor(message: Message, id: number, cascade: Cascade, source: string | undefined) {
     this.message = message;
-    this.id = id;
+    this.#id = id;
     this.cascade = cascade;
     this.source = source;
   }
@@ -29,14 +28,15 @@ export class Packet implements Opaque {
 
   /** The line for the recipient's standard input. It reuses the sender's text if that only lacks the id. */
   get line(): string {
-    const { message, id, source } = this;
+    const { message, source } = this;
+    const id = this.#id;
     const isReusable =
       source?.startsWith('{') === true && message.body['type'] !== undefined && !source.includes('"id"');
     return `${isReusable ? `{"id":${id},${source.slice(1)}` : formatMessage(message, id)}\n`;
   }
 
   /** Traces show the body. It is converted only in recorded runs. */
-  snapshot(): unknown {
+  toJSON(): unknown {
     return toPlain(this.message.body);
   }
 }

@@ -3,9 +3,8 @@ import { createHash } from 'node:crypto';
 import { basename, resolve } from 'node:path';
 import { ConfigError, type World, type WorldBuilder } from '../../sim/internal.ts';
 import { pathFrom } from '../os/base/host-paths.ts';
-import { variablesIn, withChanges } from './env-text.ts';
+import { variablesIn, withChanges, secretsIn } from './env-text.ts';
 import { secretsOf, textOfFile } from './run-secrets.ts';
-import { secretsIn } from './values.ts';
 
 /** An env file, or a file that is one secret. Its methods throw a ConfigError if the file or the value is missing. */
 export interface EnvFile {

@@ -1,6 +1,7 @@
-/** Recognises env files, and reads and edits their text. */
+/** Recognises env files, reads and edits their text, and finds their secrets. */
 import { parseEnvFile } from '../../project/compose/env-file.ts';
 import { ConfigError } from '../../sim/index.ts';
+import { isSecret, secretsOf, URL_START, type Secret } from '../../sim/secrets/values.ts';
 
 const EXAMPLE = /[._-](?:example|sample|template|dist|defaults?)(?=[._-]|$)|^(?:example|sample|template)(?=\.env)/i;
 /** A character of Unicode's private use area, which stands for `$` while a file is parsed without interpolation. */
@@ -31,7 +32,7 @@ export function variablesIn(text: string): ReadonlyMap<string, string> {
 }
 
 /** Returns everything after each `=`, as `format: raw` and the simplest loaders do. */
-export const rawVariablesIn = (text: string): ReadonlyMap<string, string> => parsed(text, true);
+const rawVariablesIn = (text: string): ReadonlyMap<string, string> => parsed(text, true);
 
 /** Returns the variables without interpolation, as Node and dotenv give them to a program. */
 export const literalVariablesIn = (text: string): ReadonlyMap<string, string> =>
@@ -45,4 +46,24 @@ export function withChanges(text: string, changes: Readonly<Record<string, strin
     const quote = /^[\w@:/.+=-]*$/.test(value) ? '' : '"';
     return `${start}${name}=${quote}${value}${quote}`;
   });
+}
+
+/** Returns the secrets of an env file. Any other file, such as one of Compose's `secrets`, is a single secret. */
+export function secretsIn(file: string, text: string): readonly Secret[] {
+  const expanded = variablesIn(text);
+  const isAssignments = isEnvFile(file) || startsLikeEnvFile(text) || /^[\w.-]+ *=.*\n+[\w.-]+ *=/m.test(text);
+  if (!isAssignments) return secretsOf(file, text.trim(), isSecret('secret', text.trim()) && !URL_START.test(text));
+  // Loaders disagree about `$`, about comments and about a missing quote. The quotes around a value hide nothing.
+  const literal = literalVariablesIn(text);
+  const raw = [...rawVariablesIn(text)].filter(([name, value]) => literal.has(name) !== /^["']/.test(value));
+  const others = (reading: string, variables: Iterable<readonly [string, string]>): readonly Secret[] =>
+    [...variables]
+      .filter(([name, value]) => expanded.get(name) !== value)
+      .flatMap(([name, value]) => secretsOf(name, value))
+      .map((one) => ({ ...one, part: `${reading} ${one.part ?? 'value'}` }));
+  return [
+    ...[...expanded].flatMap(([name, value]) => secretsOf(name, value)),
+    ...others('literal', literal),
+    ...others('raw', raw),
+  ];
 }

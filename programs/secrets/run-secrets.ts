@@ -1,18 +1,16 @@
-/**
- * Collects the secrets of the env files that a run reads, and masks them in everything that leaves the run: its result,
- * its errors and its logs. Programs and checks see the real values, so masking changes neither verdicts nor digests.
- */
+/** Finds the env files that a run of programs reads, and adds their secrets to its registry. */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { isRecord } from '../../sim/base/objects.ts';
 import type { World } from '../../sim/internal.ts';
 import { asHost } from '../os/base/as-host.ts';
 import { ifReadable, isInPackages } from '../os/base/host-paths.ts';
 import type { Program } from '../os/base/program.ts';
 import { decodedLeniently } from '../os/base/text-encoding.ts';
-import { isEnvFile, originalOf, startsLikeEnvFile } from './env-text.ts';
-import { Mask } from './mask.ts';
-import { secretsIn, type Secret } from './values.ts';
+import { isEnvFile, originalOf, startsLikeEnvFile, secretsIn } from './env-text.ts';
+import { type Secret } from '../../sim/secrets/values.ts';
+import { registryOf, type Secrets } from '../../sim/secrets/registry.ts';
+import { valueAt } from '../../sim/base/collections.ts';
+import { secretsOfVariables } from '../../sim/secrets/credentials.ts';
 
 const MAX_BYTES = 5_000_000;
 const SOURCE = /\.(?:[cm]?[jt]sx?|json|map|go|mod|sum|wasm|sql|html?|css|md|ya?ml|lock|proto|har|zip)$/;
@@ -24,62 +22,36 @@ export const textOfFile = (path: string): string | undefined =>
     return stats?.isFile() === true && stats.size <= MAX_BYTES ? decodedLeniently(readFileSync(path)) : undefined;
   });
 
-class RunSecrets {
+class ProgramSecrets {
   /** The folder of the scenario file, at which the paths in `world.uses` start. */
   folder = '.';
+  readonly registry: Secrets;
   readonly #world: World;
-  readonly #mask = new Mask();
   readonly #seen = new Set<string>();
   /** The files that have not been examined yet. The content is given if the file is known to hold secrets. */
-  #pending: (readonly [path: string, text?: string])[] = [];
-  readonly #known: Secret[] = [];
+  readonly #pending: (readonly [path: string, text?: string])[] = [];
+  readonly #environments: NonNullable<Program['env']>[] = [];
   #usesSeen = 0;
 
   constructor(world: World) {
     this.#world = world;
+    this.registry = registryOf(world);
+    this.registry.escape = asHost;
+    this.registry.watch(() => this.#examine());
   }
 
   add(path: string, text: string): void {
     this.#pending.push([path, text]);
   }
 
-  /** Adds secrets that are not from an env file, such as the credentials of a load. */
-  addSecrets(secrets: readonly Secret[]): void {
-    this.#known.push(...secrets);
-  }
-
   /** Returns the program with a hook that notices the files that it reads. */
   watching(program: Program): Program {
+    if (program.env !== undefined) this.#environments.push(program.env);
     const onHostRead: Program['onHostRead'] = (read, path) => {
       program.onHostRead?.(read, path);
       if (read === 'content') this.#notice(path);
     };
     return { ...program, onHostRead };
-  }
-
-  mask<T>(data: T): T {
-    const { uses, nodes } = this.#world;
-    // Node reads the files of `--env-file` before the program starts, and a cached set-up step does not run again.
-    if (uses.size !== this.#usesSeen) asHost(() => uses.forEach((_, path) => this.#notice(resolve(this.folder, path))));
-    this.#usesSeen = uses.size;
-    if (this.#pending.length + this.#known.length > 0) asHost(() => this.#examine());
-    if (this.#mask.isEmpty) return data;
-    const names = nodes.flatMap(({ id, component }) => [id, component?.name ?? id]);
-    return this.#mask.data(data, names);
-  }
-
-  /** Restores the secrets in JSON data that an earlier run of the same scenario has masked. */
-  unmask<T>(data: T): T {
-    const json = JSON.stringify(data);
-    if (!json.includes('[masked ')) return data;
-    // This reads the files that are still pending.
-    this.mask('');
-    const restore = (_key: string, one: unknown): unknown => {
-      if (typeof one === 'string') return this.#mask.unmasked(one);
-      if (!isRecord(one)) return one;
-      return Object.fromEntries(Object.entries(one).map(([key, value]) => [this.#mask.unmasked(key), value]));
-    };
-    return JSON.parse(json, restore) as T;
   }
 
   #notice(path: string): void {
@@ -88,25 +60,21 @@ class RunSecrets {
     this.#pending.push([path]);
   }
 
-  #examine(): void {
-    const machines = this.#world.nodes.flatMap(({ id, component }) => [id, component?.name ?? id]);
-    const secrets = this.#pending.splice(0).flatMap(([path, given]) => {
+  #examine(): Secret[] {
+    const { uses } = this.#world;
+    // Node reads the files of `--env-file` before the program starts, and a cached set-up step does not run again.
+    if (uses.size !== this.#usesSeen) uses.forEach((_, path) => this.#notice(resolve(this.folder, path)));
+    this.#usesSeen = uses.size;
+    const inFiles = this.#pending.splice(0).flatMap(([path, given]) => {
       const name = basename(path);
       if (given !== undefined) return secretsIn(name, given);
       const text = originalOf(name) === undefined ? textOfFile(path) : undefined;
       return text !== undefined && (isEnvFile(name) || startsLikeEnvFile(text)) ? secretsIn(name, text) : [];
     });
-    secrets.push(...this.#known.splice(0));
-    this.#mask.add(secrets.filter(({ value }) => !machines.some((name) => name.includes(value))));
+    return [...inFiles, ...this.#environments.splice(0).flatMap(secretsOfVariables)];
   }
 }
 
-const byWorld = new WeakMap<object, RunSecrets>();
+const byWorld = new WeakMap<object, ProgramSecrets>();
 
-/** Returns the secrets of a run, and turns its masking on. */
-export function secretsOf(world: World): RunSecrets {
-  const secrets = byWorld.get(world) ?? new RunSecrets(world);
-  byWorld.set(world, secrets);
-  world.mask ??= (data) => secrets.mask(data);
-  return secrets;
-}
+export const secretsOf = (world: World): ProgramSecrets => valueAt(byWorld, world, () => new ProgramSecrets(world));

@@ -1,5 +1,5 @@
 /** Abbreviates a state value to one line. Long collections show their last items, which are the newest. */
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import { truncate } from '../../sim/base/text.ts';
 
 const LONGEST = 160;

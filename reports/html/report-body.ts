@@ -64,7 +64,7 @@ export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing
     <div class="work">
       <div class="account">
         ${verdictHeader(result, options)} ${placeSection(parts, 'steps')} ${evidenceSection(result.evidence)}
-        ${replayBar(options.replayCommand, worker, result.nodes.some(({ isAsync }) => isAsync) ? 'async nodes' : result.uses && 'programs')}
+        ${replayBar(options.replayCommand, worker, result.nodes.some(({ isAsync }) => isAsync) ? 'async nodes' : result.uses && 'programs', options.omitted)}
       </div>
       <div class="figure ${isAboutLoad ? 'is-load' : 'is-diagram'}">
         ${lessonSection(result, options)} ${codeSection(result.evidence)} ${isAboutLoad ? load : diagram}

@@ -86,6 +86,11 @@ export interface HtmlOptions {
   readonly repro?: unknown;
   /** The simulator to embed. It requires `repro`. Without it, the report shows the run but cannot replay it. */
   readonly engine?: PageEngine;
+  /**
+   * Why the report has no simulator, if the scenario's code is confidential.
+   * @internal
+   */
+  readonly omitted?: string | undefined;
   /** The outcome of the run without each fault, if it has been computed. */
   readonly necessity?: readonly NecessityRow[];
   /**
@@ -111,6 +116,7 @@ const HTML_OPTIONS: OptionFields<Partial<HtmlOptions>> = {
   sources: true,
   repro: true,
   engine: true,
+  omitted: true,
   necessity: true,
   docker: true,
   inevitability: true,

@@ -120,7 +120,7 @@ function determinismSections({
   const where = listBlock('where', first && [...divergenceText(first.divergence), ...fieldRow(first.divergence)]);
   const hint = listBlock(
     'hint',
-    'look for a module’s variable that outlives a run, such as a library’s counter or random pool. If only an object’s internals differ, give it a snapshot() method',
+    'look for a module’s variable that outlives a run, such as a library’s counter or random pool. If only an object’s internals differ, give it a toJSON() method',
   );
   if (remarks.length > 0) return [{ ...plainSection('not deterministic', where, hint), mark: 'violated', remarks }];
   const title = `deterministic: ${counted(checked, 'schedule')} produced the same events in a fresh worker`;

@@ -2,7 +2,7 @@
 import { isRecord } from '../../sim/base/objects.ts';
 import { truncate } from '../../sim/base/text.ts';
 import type { SummaryTable } from '../summary/tables.ts';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import type { Witness } from '../../sim/check/core/verdict.ts';
 import { counted } from '../../explain/base/quantity.ts';
 

@@ -3,8 +3,8 @@
  * plus the few patches since, and it shares all unchanged objects with that checkpoint.
  */
 import { countAtMost } from '../../sim/base/binary-search.ts';
-import { copyOf } from '../../sim/base/json.ts';
-import { isSameData } from '../../sim/base/same-data.ts';
+import { copyOf } from '../../sim/base/values/copy-of.ts';
+import { isSameData } from '../../sim/base/values/same-data.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
 
 /** The number of state-changing rows of one node between two checkpoints. */

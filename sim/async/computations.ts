@@ -50,7 +50,7 @@ function errorOf({ name, message, code, isDomException }: CryptoFailure): Error 
 function compute(loop: NodeLoop, isSubtle: boolean, name: string, args: readonly unknown[]): CryptoResponse {
   const seed = [0, 1, 2, 3].map(() => loop.host.random.uint32()).join();
   const response = withRealHost(() => callThread({ isSubtle, name, args, seed })) as CryptoResponse;
-  if (response.failure?.code === 'ERR_ORRERY_UNSUPPORTED') loop.reject(response.failure.message);
+  if (response.failure?.code === 'ERR_ORRERY_UNSUPPORTED') loop.refuse(response.failure.message);
   return response;
 }
 

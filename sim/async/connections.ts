@@ -1,5 +1,5 @@
 /** The connections of one incarnation, and the API of those that `node.connect` opens. They give up after 15 s without progress. */
-import { parsedIfJson } from '../base/json-text.ts';
+import { parsedIfJson } from '../base/values/json-text.ts';
 import { isSilentTo, RESET_AFTER } from '../world/broken-connection.ts';
 import { CallError, connectionReset } from '../world/call-error.ts';
 import type { Node } from '../world/node.ts';

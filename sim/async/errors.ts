@@ -2,6 +2,8 @@
 import { isObject } from '../base/objects.ts';
 import { CallError } from '../world/call-error.ts';
 import { skippedError } from '../world/operation-limits.ts';
+import { SetUpError } from '../base/errors.ts';
+import { sourceLines } from '../base/source-line.ts';
 
 /** Libraries expect an `Error`, so a failure is an instance of both classes. Without `new Error`, it needs no stack trace. */
 const FAILURE: object = Object.create(Error.prototype, {
@@ -11,8 +13,18 @@ const FAILURE: object = Object.create(Error.prototype, {
 });
 
 /** Returns the stack of `site` under another first line. */
-export const stackOf = (title: string, site: Error | undefined): string =>
+const stackOf = (title: string, site: Error | undefined): string =>
   [title, ...(site?.stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? [])].join('\n');
+
+/** The code uses something that Orrery does not simulate. That is a mistake in the scenario, and no failure of the system. */
+export class Refusal extends SetUpError {
+  constructor(text: string, site: Error) {
+    super('the code of a node', 'an API that is not simulated', text);
+    const [line] = sourceLines(site, this);
+    this.message = line === undefined ? text : `${line}: ${text}`;
+    this.stack = stackOf(String(this), site);
+  }
+}
 
 /** `site` is the place that has started the operation. */
 export function toError({ kind, code, message, definite, detail }: CallError, site?: Error): Error & CallError {

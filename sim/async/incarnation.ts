@@ -174,7 +174,7 @@ export class Incarnation {
       if (isRequest && value instanceof CallError && !(value instanceof Error))
         loop.noteMisuse(`reply to ${message}`, returnedRejection(node.role, message), this.listenSite);
       // The sender of a one-way message gets no reply.
-      const copy = isRequest ? copyData(loop, value, 'the reply to', message, { site: this.listenSite }) : undefined;
+      const copy = isRequest ? copyData(loop, value, 'the reply to', message, this.listenSite) : undefined;
       world.later(node, () => reply.succeed(copy));
     };
     const fail = (error: unknown): void =>

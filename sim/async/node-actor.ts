@@ -9,6 +9,7 @@ import { Incarnation } from './incarnation.ts';
 import type { AnyProtocol, AsyncNode } from './node-api.ts';
 import type { NodeLoop } from './node-loop.ts';
 import { Turns } from './turns.ts';
+import { registryOf } from '../secrets/registry.ts';
 
 export type Main = (node: AsyncNode, incarnation: Incarnation) => unknown;
 
@@ -38,6 +39,7 @@ function runtimeOf(world: World): Runtime {
 }
 
 export function actorOf(world: World, role: string, names: readonly string[], main: Main): Actor<unknown, AnyProtocol> {
+  registryOf(world);
   const runtime = runtimeOf(world);
   const all = runtime.incarnations;
   return {

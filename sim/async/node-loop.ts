@@ -15,7 +15,7 @@ import type { Node } from '../world/node.ts';
 import { Op } from '../world/op.ts';
 import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { currentLoop, setCurrentLoop } from './current-loop.ts';
-import { isRemovedOperation, toError, unhandled } from './errors.ts';
+import { isRemovedOperation, toError, unhandled, Refusal } from './errors.ts';
 import { builtIn, drain } from './host-process.ts';
 import type { WebServer } from './node-api.ts';
 import { NodeProcess } from './node-process.ts';
@@ -126,7 +126,7 @@ export class NodeLoop implements EventLoop {
     }
     drain();
     if (this.shown !== undefined && this.failure === undefined && this.isAlive) this.show(this.shown);
-    const escaped = this.turns.realWork.pending();
+    const escaped = this.turns.realWork.pending(this);
     if (escaped !== undefined) this.fail(escaped);
   }
 
@@ -155,6 +155,13 @@ export class NodeLoop implements EventLoop {
     throw error;
   }
 
+  /** Throws for a feature that Orrery does not simulate. It ends the run even if the node catches the error. */
+  refuse(text: string): never {
+    const error = new Refusal(text, this.host.site());
+    this.fail(error);
+    throw error;
+  }
+
   /** Validates an argument of the API. The run fails even if the node catches the error. */
   check<T, R>(validate: (value: T, field: string) => R, value: T, field: string): R {
     try {
@@ -175,7 +182,7 @@ export class NodeLoop implements EventLoop {
   }
 
   rejectIo(name: string, remedy?: string): Error {
-    const error = ioError(name, this.host.site(), remedy);
+    const error = ioError(this, name, this.host.site(), remedy);
     this.fail(error);
     return error;
   }

@@ -51,11 +51,7 @@ export class Operations {
     while (busySessions.has(session)) session++;
     let id: number;
     try {
-      id = node.world.invoke(
-        node,
-        copyObserved(loop, invocation, 'input'),
-        session === 1 ? undefined : String(session),
-      );
+      id = node.world.invoke(node, copyObserved(loop, invocation), session === 1 ? undefined : String(session));
     } catch (error) {
       // The shrinker has removed the operation, so its client stops here.
       if (error instanceof OperationWithheld) return NEVER_SETTLES();
@@ -67,8 +63,7 @@ export class Operations {
     if (!invocation.longPoll) hangs.begin(node, id);
     try {
       const output = await work();
-      if (loop.admits('completes', output))
-        node.world.complete(node, id, 'ok', copyObserved(loop, output, 'output'), undefined);
+      if (loop.admits('completes', output)) node.world.complete(node, id, 'ok', copyObserved(loop, output), undefined);
       return output;
     } catch (error) {
       const isDefinite = error instanceof CallError ? error.definite : loop.effects === effects && hadNoEffect?.(error);

@@ -4,15 +4,6 @@ import { currentLoop } from './current-loop.ts';
 import { builtIn } from './host-process.ts';
 import { override } from './overlay.ts';
 
-/**
- * A finalizer cannot run during a run. Its registry would keep the run's world alive if that leads back to the target, as it does for
- * a `Request` with a signal.
- */
-const unregistered: Replacement = {
-  call: (_host, args, original, self) =>
-    currentLoop() === undefined ? Reflect.apply(original, self, args) : undefined,
-};
-
 /** Some versions of Node wait for `setImmediate` between the parts of a `Blob`, which would change a run's events. */
 const blobInOneChunk: Replacement = {
   call(_host, args, original, self) {
@@ -28,7 +19,6 @@ const blobInOneChunk: Replacement = {
 };
 
 export const PLATFORM_OBJECTS: readonly Owner[] = [
-  { path: ['FinalizationRegistry', 'prototype'], replacements: { register: unregistered } },
   { path: ['node:buffer', 'Blob', 'prototype'], replacements: { stream: blobInOneChunk } },
 ];
 

@@ -7,22 +7,36 @@ import { callerPackage } from '../base/source-line.ts';
 import type { Owner, Replacement } from '../world/host/functions.ts';
 import { startTimer } from '../world/host/timers.ts';
 import type { SimulatedHost } from '../world/host/simulated-host.ts';
-import { stackOf } from './errors.ts';
+import { Refusal } from './errors.ts';
 import type { NodeLoop } from './node-loop.ts';
 import { CHILD, FILE, isStandardStream, LOOKUP, SOCKET, THREAD } from './refused-io.ts';
 import { deferWrites, type ZlibStream } from './zlib-streams.ts';
+import { asyncTraitsOf } from '../world/event-loop.ts';
 
 const REMEDY =
   'use the global fetch or WebSocket with node.serve, or node.call, node.connect or node.storage. Code with its own sockets or files runs as a program, with machines()';
 const SAVED =
   "its function was saved before the run: import the module after 'orrery/test', or give the node its own file";
 
-export function ioError(name: string, site: Error, remedy = REMEDY): Error {
+const IN_EXERCISE = "pass the class a fake in its place, such as t.fake('send')";
+/** Axios uses sockets unless it is told otherwise. */
+const AXIOS = "create the client with adapter: 'fetch', or give the node's file browser: true";
+
+const IN_PROCESS = 'call the work as a function, or make it a node of its own';
+
+function remedyFor({ node }: NodeLoop, name: string, { stack = '' }: Error, remedy: string | undefined): string {
+  if (asyncTraitsOf(node)?.isExercise) return remedy === SAVED ? remedy : IN_EXERCISE;
+  if (remedy === undefined && /child.process|worker/i.test(name)) return IN_PROCESS;
+  return remedy ?? (/[\\/]node_modules[\\/](axios|follow-redirects)[\\/]/.test(stack) ? AXIOS : REMEDY);
+}
+
+export function ioError(loop: NodeLoop, name: string, site: Error, remedy?: string): Error {
   const caller = callerPackage(site);
   const subject = caller === undefined ? name : `${name} in the package ${caller}`;
-  const error = new Error(`${subject} is real I/O, which cannot finish during a run: ${remedy}`);
-  error.stack = stackOf(String(error), site);
-  return error;
+  return new Refusal(
+    `${subject} is real I/O, which cannot finish during a run: ${remedyFor(loop, name, site, remedy)}`,
+    site,
+  );
 }
 
 /** The fields of Node's timers, jobs and handles. */
@@ -95,7 +109,7 @@ export class RealWork {
   }
 
   /** Called at the end of a turn. Returns the error about the first work that has not finished. */
-  pending(): Error | undefined {
+  pending(loop: NodeLoop): Error | undefined {
     if (this.started.length === 0) return undefined;
     const open = this.started
       .splice(0)
@@ -104,8 +118,8 @@ export class RealWork {
     for (const { resource } of open) resource.unref?.();
     if (open[0] === undefined) return undefined;
     const { type, site } = open[0];
-    if (type.endsWith('REQUEST')) return ioError('work in the thread pool', site, SAVED);
-    return ioError(NAMES.find(([pattern]) => pattern.test(type))?.[1] ?? type, site);
+    if (type.endsWith('REQUEST')) return ioError(loop, 'work in the thread pool', site, SAVED);
+    return ioError(loop, NAMES.find(([pattern]) => pattern.test(type))?.[1] ?? type, site);
   }
 
   /** The real timer cannot fire during the run, and is cleared after it. Clearing it earlier removes its callback. */

@@ -7,6 +7,7 @@ import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { currentLoop } from './current-loop.ts';
 import { builtIn, isNodeFetch, nativeFunctions } from './host-process.ts';
 import { PLATFORM_OBJECTS } from './platform-objects.ts';
+import { isInMemory, watchedDatabase } from '../world/host/without-io.ts';
 
 export const FILE = 'an access to a file';
 export const SOCKET = 'a socket';
@@ -19,10 +20,11 @@ type IsAllowed = (args: unknown[], self: unknown, host: SimulatedHost) => boolea
 /** Jest transforms a module, and writes its cache, when a node first requires it. */
 const isRunnersOwn = ({ stack = '' }: Error): boolean => /@jest[\\/]transform/.test(stack);
 
-function refusing(what: string, isAllowed: IsAllowed = () => false): Replacement {
+function refusing(what: string, isAllowed: IsAllowed = () => false, remedy?: string): Replacement {
   const refuse = (host: SimulatedHost, args: unknown[], self: unknown): void => {
     const loop = currentLoop();
-    if (loop !== undefined && !isAllowed(args, self, host) && !isRunnersOwn(host.site())) throw loop.rejectIo(what);
+    if (loop !== undefined && !isAllowed(args, self, host) && !isRunnersOwn(host.site()))
+      throw loop.rejectIo(what, remedy);
   };
   return {
     call: (host, args, original, self) => (refuse(host, args, self), Reflect.apply(original, self, args)),
@@ -33,7 +35,7 @@ function refusing(what: string, isAllowed: IsAllowed = () => false): Replacement
 /** Refuses a function that has no counterpart in a simulation. */
 const unsupported = (name: string, remedy: string): Replacement => ({
   call(_host, args, original, self) {
-    currentLoop()?.reject(`${name} cannot be simulated: ${remedy}`);
+    currentLoop()?.refuse(`${name} cannot be simulated: ${remedy}`);
     return Reflect.apply(original, self, args);
   },
 });
@@ -146,8 +148,14 @@ const standardInput: Replacement = {
 };
 
 function otherOwners(): Owner[] {
-  const threads = all(['Worker', 'BroadcastChannel'], refusing(THREAD));
-  const database = refusing('a SQLite file', ([path]) => path === ':memory:');
+  const BroadcastChannel = refusing('a BroadcastChannel', undefined, 'send the message to each peer with node.send');
+  const threads = { Worker: refusing('a Worker'), BroadcastChannel };
+  const file = refusing('a SQLite file');
+  const database: Replacement = {
+    ...file,
+    create: (host, instance, args) =>
+      (isInMemory(args) ? watchedDatabase(instance()) : file.create?.(host, instance, args)) as object,
+  };
   const chdir = unsupported('process.chdir', 'use absolute paths');
   const streaming = unsupported('streamed WebAssembly', 'pass the bytes to WebAssembly.instantiate');
   const capturing = unsupported('process.setUncaughtExceptionCaptureCallback', "use process.on('uncaughtException')");
@@ -161,7 +169,7 @@ function otherOwners(): Owner[] {
     },
     { root: nativeFunctions('spawn_sync'), path: [], replacements: { spawn: refusing(CHILD) } },
     { path: ['node:worker_threads'], replacements: threads },
-    { path: [], replacements: { BroadcastChannel: refusing(THREAD) } },
+    { path: [], replacements: { BroadcastChannel } },
     {
       path: ['node:process'],
       replacements: {

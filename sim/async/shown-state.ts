@@ -1,7 +1,7 @@
 /** The function that `node.show` has received. A check that reads a missing field of its result would pass without a word. */
 import { SetUpError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
-import { isInstance } from '../world/guards/user-objects.ts';
+import { isInstance } from '../base/values/kinds.ts';
 import type { NodeLoop } from './node-loop.ts';
 import { isPromise } from './payloads.ts';
 

@@ -191,7 +191,7 @@ export function storageOf(loop: NodeLoop): NodeStorage {
   const putting = (key: string, value: unknown): Change => ({
     op: 'put',
     key,
-    value: copyData(loop, value, 'the stored value', key, { flatten: loop.node.guard?.flatten }),
+    value: copyData(loop, value, 'the stored value', key),
   });
   const changeOf = (one: StorageChange): Change =>
     one.type === 'put' ? putting(one.key, one.value) : { op: 'delete', key: one.key };

@@ -4,7 +4,7 @@ import { valueAt } from './collections.ts';
 const FRAME = /(?:\(|at (?:async )?|@)((?:\w+:|\/).*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
 const CALLEE = /^\s*at (?:async )?(.*?) \(/;
 const ROOT = /^(.*\/)(?:dist\/(?:chunks|sim|testing|bench)|sim\/(?:async|base|world)|explain\/reruns)\//;
-const OWN_FOLDERS = ['sim/', 'models/', 'design/', 'explain/', 'dist/', 'cli/', 'harness/'];
+const OWN_FOLDERS = ['sim/', 'models/', 'design/', 'explain/', 'dist/', 'cli/', 'harness/', 'programs/', 'services/'];
 
 interface Position {
   readonly file: string;
@@ -31,7 +31,8 @@ export const mapBundle = (name: string, map: SourceMap): void => void bundles.se
 
 function parseFrame(text: string): Frame | null {
   const [, location, line, column] = FRAME.exec(text.replaceAll('\\', '/')) ?? [];
-  if (location === undefined) return null;
+  // Evaluated code, such as the condition of a breakpoint, has no file.
+  if (location === undefined || text.includes('eval at ')) return null;
   const map = bundles.get(location);
   const position = map
     ? map(Number(line), Number(column))
@@ -118,3 +119,6 @@ export const callerPackage = (site: Error): string | undefined =>
 
 /** Returns the path or URL of the file that has called the engine where it created `site`. */
 export const callerFile = (site: Error): string | undefined => foreignFrames(site, site, OWN_FOLDERS)[0]?.location;
+
+/** Returns an error from which `authorOf` learns where the engine's files are. */
+export const engineSite = (): Error => ({ stack: new Error('the engine').stack }) as Error;

@@ -5,3 +5,6 @@ export interface ViolationIdentity {
   /** The values that distinguish violations with this code, such as `subject`, `data` or `key`. */
   readonly [field: string]: string | number | undefined;
 }
+
+/** The stable name of a hang. The simulator of a report needs no other, and so omits their table. */
+export const NAME_OF_HANG = 'it did not end';

@@ -4,7 +4,7 @@
  *
  * `#` stands for a number. `<key>` is the value `key`, and `< of |key>` has a prefix unless it is empty.
  */
-import type { ViolationIdentity } from './violation-identity.ts';
+import { NAME_OF_HANG, type ViolationIdentity } from './violation-identity.ts';
 
 const NAMES: Readonly<Record<string, string>> = {
   // Invariants
@@ -118,7 +118,7 @@ const NAMES: Readonly<Record<string, string>> = {
   'stale-cache': '<subject> leaves <data> stale',
   'harmless-difference': '<data> differs',
   // Lost workers. These are part of the check's name.
-  hang: 'it did not end',
+  hang: NAME_OF_HANG,
   'process-exit': 'it ended its process',
   'out-of-memory': 'it used up the memory of its worker',
   poison: 'it ended the process of every worker that ran it',

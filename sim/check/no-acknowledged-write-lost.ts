@@ -10,7 +10,7 @@ import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import { comparableJson } from '../base/comparable.ts';
+import { comparableJson } from '../base/values/comparable.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
 import type { LossProbe } from './core/loss.ts';
 import { notEvaluated } from './core/not-evaluated.ts';

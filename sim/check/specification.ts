@@ -1,7 +1,7 @@
 /** Sequential specifications, which define how an object behaves when one client uses it at a time. */
 import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { canonicalJson } from '../base/json.ts';
+import { canonicalJson } from '../base/values/json.ts';
 import { ConfigError } from '../base/errors.ts';
 import type { Operation } from '../history/operation.ts';
 import { appendStoreModel } from './linearizability/append-store.ts';

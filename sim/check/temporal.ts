@@ -6,7 +6,7 @@
  */
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions } from '../base/options.ts';
-import { isSameData } from '../base/same-data.ts';
+import { isSameData } from '../base/values/same-data.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { Check, CheckRun, PredicateResult, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';

@@ -6,10 +6,10 @@
  * entry, and the witness names the first difference. A view that still lags at the end counts as wrong, so stop the
  * writers some time earlier. The check takes O(events).
  */
-import { builtInTypeOf } from '../base/built-in.ts';
+import { builtInTypeOf } from '../base/values/kinds.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { undecided } from '../base/diagnostics/undecided.ts';
-import { comparableJson } from '../base/comparable.ts';
+import { comparableJson } from '../base/values/comparable.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';

@@ -8,6 +8,7 @@ import type { Journal } from './journal.ts';
 import type { Action, CallArguments } from './tools.ts';
 import { describeError, describeValue, plainCopy } from './values.ts';
 import { after, microtaskText } from './waits.ts';
+import { copyObserved } from '../async/payloads.ts';
 
 export const NO_PROGRAMMING_ERROR = 'no call throws a programming error';
 
@@ -58,13 +59,15 @@ export class Call {
   /** Called when it has settled. */
   readonly followers: (() => void)[] = [];
   private readonly journal: Journal;
+  private readonly hasChecks: boolean;
   private readonly stage: Stage;
   private readonly onCancel: readonly ((call: Call) => void)[];
   private readsId = false;
   private controller: AbortController | undefined = undefined;
   private isStarting = true;
 
-  constructor({ journal, stage }: Context, plan: CallPlan, session: number, onCancel: Calls['onCancel']) {
+  constructor({ journal, stage, hasChecks }: Context, plan: CallPlan, session: number, onCancel: Calls['onCancel']) {
+    this.hasChecks = hasChecks;
     const { node } = journal.loop;
     const { id, action, remark = '', isProbe = false } = plan;
     this.journal = journal;
@@ -162,7 +165,7 @@ export class Call {
   private succeed(value: unknown, verb: 'returns' | 'resolves'): void {
     const text = value === undefined ? verb : `${verb}${verb === 'resolves' ? ' with' : ''} ${describeValue(value)}`;
     this.journal.add('success', text, { span: this.span });
-    this.settle('ok', plainCopy(value));
+    this.settle('ok', plainCopy(value), this.hasChecks ? copyObserved(this.journal.loop, value) : undefined);
   }
 
   private fail(error: unknown, verb: string): void {
@@ -177,13 +180,13 @@ export class Call {
     journal.guarantee(NO_PROGRAMMING_ERROR).violate({ ...violation, sentence: `${this.label} ${text}`, span });
   }
 
-  /** A call that fails may still have had its effect. */
-  private settle(outcome: 'ok' | 'failed', result: unknown): void {
+  /** A call that fails may still have had its effect. The history gets `output`. */
+  private settle(outcome: 'ok' | 'failed', result: unknown, output = result): void {
     const { node } = this.journal.loop;
     this.outcome = outcome;
     this.result = result;
     this.ended = this.journal.events.length - 1;
-    recordCompletion(node.world, node, this.operation, outcome === 'ok' ? 'ok' : 'info', result, undefined);
+    recordCompletion(node.world, node, this.operation, outcome === 'ok' ? 'ok' : 'info', output, undefined);
     for (const follow of this.followers.splice(0)) follow();
   }
 }

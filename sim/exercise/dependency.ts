@@ -52,6 +52,8 @@ export interface Context {
   readonly journal: Journal;
   readonly chooser: Chooser;
   readonly stage: Stage;
+  /** Whether the exercise lists checks of the history, which need the whole results. */
+  readonly hasChecks: boolean;
 }
 
 /** A function of a fake. `effect` returns its result, and runs between the start and the end unless the use fails. */

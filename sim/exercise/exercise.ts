@@ -134,6 +134,7 @@ export function exercise<D extends ParamSpecs>(spec: ExerciseSpec<D>): Scenario 
   const settings: Settings = {
     timescale: periodOf(timescale, 'exercise.timescale') / ms(1),
     clockSteps: clockSteps === undefined ? undefined : periodOf(clockSteps, 'exercise.clockSteps') / ms(1),
+    hasChecks: shared.checks !== undefined,
   };
   const origin = main === undefined ? undefined : { folder: callerFolder(), field: 'exercise.main', parameter: 't' };
   return defineScenario({

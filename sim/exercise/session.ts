@@ -30,6 +30,7 @@ export interface Settings {
   readonly timescale: number;
   /** The largest step of the wall clock, if there are any. */
   readonly clockSteps: number | undefined;
+  readonly hasChecks: boolean;
 }
 
 /** Work of the scenario itself that has not ended. */
@@ -55,6 +56,7 @@ export class Session {
       journal,
       chooser: new Chooser(seed, settings.timescale, given),
       stage: { phase: 'set-up', uses: 0, start: 0, onNextEnd: [] },
+      hasChecks: settings.hasChecks,
     };
     this.settings = settings;
     this.comparison = comparison;

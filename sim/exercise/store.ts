@@ -13,6 +13,7 @@ import type { Guarantee, Journal } from './journal.ts';
 import { ROUNDING } from './limits.ts';
 import type { FakeStore } from './tools.ts';
 import { describeValue, plainCopy } from './values.ts';
+import { orderedJson } from '../base/values/comparable.ts';
 
 const INITIAL = 'initial';
 
@@ -28,7 +29,7 @@ interface Transfer {
   readonly use: Use;
 }
 
-const identityOf = (value: unknown): string => JSON.stringify([plainCopy(value)]);
+const identityOf = (value: unknown): string => orderedJson([plainCopy(value)]);
 
 export class Store {
   readonly api: FakeStore;

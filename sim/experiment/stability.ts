@@ -7,7 +7,7 @@
  * refers to the swept faults only: a larger one might still be a trigger.
  */
 import { guarded } from '../base/guarded.ts';
-import { canonicalJson } from '../base/json.ts';
+import { canonicalJson } from '../base/values/json.ts';
 import { checkOptions } from '../base/options.ts';
 import type { Micros } from '../base/time.ts';
 import { schedule, scheduleJson } from '../faults/core/schedule.ts';

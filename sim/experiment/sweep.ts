@@ -1,7 +1,7 @@
 /** Parameter sweeps: every point of a grid is replicated with the same seeds. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
-import { canonicalJson } from '../base/json.ts';
+import { canonicalJson } from '../base/values/json.ts';
 import { warningKey, type Warning } from '../base/diagnostics/warning.ts';
 import { findParam, readParams } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';

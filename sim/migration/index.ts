@@ -43,8 +43,18 @@ export function migrateRepro(stored: unknown, isOwn = false): unknown {
   return isBundled && WROTE_OLD_NAMES.test(String(repro['engine'])) ? withBundledNames(repro) : repro;
 }
 
+/** Every payload is copied, so the warning `shared-payload` says nothing about a scenario. */
+function withoutSharedPayloads(file: unknown): unknown {
+  if (!isRecord(file) || !isRecord(file['coverage'])) return file;
+  const { actorWarnings } = file['coverage'];
+  if (!Array.isArray(actorWarnings)) return file;
+  const kept = actorWarnings.filter((one) => !isRecord(one) || one['code'] !== 'shared-payload');
+  return { ...file, coverage: { ...file['coverage'], actorWarnings: kept } };
+}
+
 /** The repros in a search file need `migrateRepro` too. */
-export function migrateSearchFile(stored: unknown): unknown {
+export function migrateSearchFile(file: unknown): unknown {
+  const stored = withoutSharedPayloads(file);
   const isBundled = isRecord(stored) && stored['file'] === undefined;
   return isBundled && WROTE_OLD_NAMES.test(String(stored['version'])) ? withBundledNames(stored) : stored;
 }

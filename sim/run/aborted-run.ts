@@ -4,8 +4,7 @@
  */
 import { SimulationError } from '../base/errors.ts';
 import { sourceLines } from '../base/source-line.ts';
-import type { ViolationIdentity } from '../base/violation-identity.ts';
-import { stableName } from '../base/violation-names.ts';
+import { NAME_OF_HANG, type ViolationIdentity } from '../base/violation-identity.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { CallError } from '../world/call-error.ts';
 import { currentNode } from '../world/event-text.ts';
@@ -35,7 +34,7 @@ export function classifyError(error: Error): ViolationIdentity {
 }
 
 /** The check that an endless loop violates. The command line's watchdog uses the same name. */
-export const NEVER_HANGS = `${ENDS_WITHOUT_ERROR}: ${stableName({ code: HANG })}`;
+export const NEVER_HANGS = `${ENDS_WITHOUT_ERROR}: ${NAME_OF_HANG}`;
 
 /** Returns the name of the implicit check that an error violates. */
 export const brokenCheck = (error: Error): string =>

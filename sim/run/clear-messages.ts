@@ -1,7 +1,7 @@
 /** Rewrites the messages of verdicts with what only the run knows: the names of addresses, and the values of operations. */
 import { groupBy } from '../base/collections.ts';
 import { NAMES_PEER } from '../base/connection-errors.ts';
-import { canonicalJson } from '../base/json.ts';
+import { canonicalJson } from '../base/values/json.ts';
 import { firstValueDifference } from '../check/core/value-difference.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { World } from '../world/world.ts';

@@ -1,5 +1,5 @@
 /** Distinguishes a scenario's own faults from others, since its expectation and its explanation describe only those. */
-import { canonicalJson } from '../base/json.ts';
+import { canonicalJson } from '../base/values/json.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import { isStatedByStep } from './resolve-steps.ts';

@@ -216,7 +216,7 @@ export interface RunResult extends Lesson {
   readonly review?: WarningReview;
   /** The advice, and the violations and gaps that the project accepts. Each has a stable `code`. */
   readonly diagnostics: readonly Warning[];
-  /** Advice about the code of actors, and its accepted mistakes and gaps. Absent if there are none. */
+  /** The accepted mistakes and gaps in the code of actors. Absent if there are none. */
   readonly actorWarnings?: readonly ActorWarning[];
   /** @internal The values that the digest has read from the final state. Only a test of determinism asks for them. */
   readonly finalFields?: readonly StateField[];

@@ -2,7 +2,7 @@
  * Runs a scenario without faults only once for all who need that run: the checks that compare a failure with it, the
  * shrinker, and the necessity table. A run is a pure function of its options, so sharing it changes no result.
  */
-import { canonicalJson } from '../base/json.ts';
+import { canonicalJson } from '../base/values/json.ts';
 import type { FaultlessRun } from '../check/core/check.ts';
 import type { World } from '../world/world.ts';
 import { readParams } from './params.ts';

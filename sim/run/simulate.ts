@@ -218,8 +218,12 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const concluded = { ...ended, faults, notApplicable, verdicts, diagnostics };
   const result = conclude(scenario, world, options, concluded, rerunForAudits(world, options, ended, rerun));
   const warned = withActorWarnings(result, world);
-  return world.mask?.(warned) ?? warned;
+  return world.isScreening && showsNoText(warned) ? warned : (world.mask?.(warned) ?? warned);
 }
+
+/** A search takes only counts from such a result. */
+const showsNoText = ({ status, diagnostics, actorWarnings, sessions, routeWarnings }: RunResult): boolean =>
+  status === 'held' && diagnostics.length === 0 && (actorWarnings ?? sessions ?? routeWarnings) === undefined;
 
 export function spanOf(planned: FaultSchedule, end: Micros, owedFrom?: Micros): RunSpan {
   const healed = healedAt(planned, end);

@@ -19,7 +19,6 @@ export function warningsOf(world: World): Warning[] {
   return [...warnings, ...setUpWarnings(world), ...defaultChecksIn(world).flatMap((one) => one.workWarnings ?? [])];
 }
 
-/** The result must be complete, because finding a source line may call a handler. */
 export function withActorWarnings(result: RunResult, world: World): RunResult {
   keepVacuity(result, world);
   const actorWarnings = world.guards.warnings();

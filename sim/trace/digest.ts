@@ -6,7 +6,7 @@
  * first lane for a given state. No information is lost on long runs, and a single changed word always changes the
  * state.
  */
-import { CanonicalWriter } from '../base/json.ts';
+import { TolerantWriter } from '../base/values/json.ts';
 
 /** Type tags. They precede values that are not an int32, so that a double differs from two integers. */
 const DOUBLE = 0x6a09e667;
@@ -42,7 +42,7 @@ export class Digest {
   #b = 0x13198a2e;
   /** Allocated for the first double. */
   #bytes: DataView | undefined;
-  #json: CanonicalWriter | undefined;
+  #json: TolerantWriter | undefined;
 
   /** @internal Runs `add`, and returns false with the digest unchanged if that throws. */
   attempt(add: () => void): boolean {
@@ -87,9 +87,9 @@ export class Digest {
     if (i < text.length) this.#word(text.charCodeAt(i));
   }
 
-  /** Adds plain data as the string of its canonical JSON. */
+  /** Adds a value as the string of its canonical JSON. */
   foldJson(value: unknown): void {
-    const text = (this.#json ??= new CanonicalWriter()).write(value);
+    const text = (this.#json ??= new TolerantWriter()).write(value);
     this.foldText(text.length < LONG_TEXT ? text : flatCopy(text));
   }
 

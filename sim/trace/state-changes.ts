@@ -1,7 +1,7 @@
 /** Compares two versions of a part of a node's state, and lists the smallest parts that differ. */
-import { copyOf, isOpaque } from '../base/json.ts';
+import { copyOf } from '../base/values/copy-of.ts';
 import { isObject } from '../base/objects.ts';
-import { isPlainRecord } from '../base/same-data.ts';
+import { isPlainRecord } from '../base/values/kinds.ts';
 
 export type StatePath = readonly (string | number)[];
 
@@ -38,7 +38,7 @@ export function addChanges(changes: StateChange[], path: StatePath, before: unkn
     if (Array.isArray(before) && Array.isArray(after)) return addListChanges(changes, path, before, after);
     if (before instanceof Set && after instanceof Set) return addSetChanges(changes, path, before, after);
     if (before instanceof Map && after instanceof Map) return addMapChanges(changes, path, before, after);
-    if (hasVisibleFields(before) && hasVisibleFields(after)) return addRecordChanges(changes, path, before, after);
+    if (isPlainRecord(before) && isPlainRecord(after)) return addRecordChanges(changes, path, before, after);
     // A class instance, such as a running program, has no comparable fields.
     if (!isData(before) || !isData(after)) return;
   }
@@ -47,11 +47,9 @@ export function addChanges(changes: StateChange[], path: StatePath, before: unkn
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const hasVisibleFields = (value: object): value is Fields => isPlainRecord(value) && !isOpaque(value);
-
 /** Returns true for the containers of plain data. */
 export const isData = (value: object): boolean =>
-  Array.isArray(value) || hasVisibleFields(value) || value instanceof Map || value instanceof Set;
+  Array.isArray(value) || isPlainRecord(value) || value instanceof Map || value instanceof Set;
 
 function addRecordChanges(changes: StateChange[], path: StatePath, before: Fields, after: Fields): void {
   for (const key in before)
@@ -100,8 +98,7 @@ function isEqual(a: unknown, b: unknown): boolean {
   if (!isObject(a) || !isObject(b)) return false;
   // Listing the changes of nested lists would compare each level several times, which is exponential in their depth.
   if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
-  if (hasVisibleFields(a) && hasVisibleFields(b))
-    return Object.keys({ ...a, ...b }).every((key) => isEqual(a[key], b[key]));
+  if (isPlainRecord(a) && isPlainRecord(b)) return Object.keys({ ...a, ...b }).every((key) => isEqual(a[key], b[key]));
   if (a instanceof Map && b instanceof Map)
     return [...new Set([...a.keys(), ...b.keys()])].every((key) => isEqual(a.get(key), b.get(key)));
   const changes: StateChange[] = [];

@@ -2,11 +2,13 @@
  * Hashes plain state directly, without serialising it first, because every run of a search does this at its end.
  *
  * States with equal `canonicalJson` get equal digests: fields are sorted by name, undefined equals absent, Maps and
- * Sets keep insertion order, typed arrays count as arrays, and `Opaque` values use their snapshot. −0 equals 0.
+ * Sets keep insertion order, and typed arrays count as arrays. −0 equals 0.
  */
-import { checkDepth, isOpaque, rejectNonPlainData } from '../base/json.ts';
-import { RecordShapes } from '../base/record-shapes.ts';
+import { checkDepth, rejectNonPlainData } from '../base/values/json.ts';
+import { RecordShapes } from '../base/values/record-shapes.ts';
 import { Digest } from './digest.ts';
+import { hasJson } from '../base/values/kinds.ts';
+import { contentsOfBuiltIn } from '../base/values/built-in.ts';
 
 const ARRAY = 0x510e527f;
 const RECORD = 0x1f83d9ab;
@@ -28,13 +30,12 @@ function wordOf(key: string): number {
 const GRAPH = { depth: 8, objects: 200_000 } as const;
 
 /**
- * Returns the data that stands for an object: its `snapshot()`, or else with `usesJson` its `toJSON()`. A library's fields can
- * differ between equal runs, as an address in WebAssembly's memory does.
+ * Returns the data that stands for an object of a custom actor. `toJSON()` comes first, because a library's fields can differ
+ * between equal runs, as an address in WebAssembly's memory does.
  */
-export function digestedFormOf(value: object, usesJson: boolean): unknown {
-  if (isOpaque(value)) return value.snapshot();
-  const { toJSON } = value as { readonly toJSON?: unknown };
-  return usesJson && typeof toJSON === 'function' && !ArrayBuffer.isView(value) ? toJSON.call(value) : value;
+export function digestedFormOf(value: object): unknown {
+  if (hasJson(value) && !ArrayBuffer.isView(value)) return value.toJSON();
+  return value.constructor === Object ? value : (contentsOfBuiltIn(value) ?? value);
 }
 
 /** Adds values to a digest. */
@@ -84,11 +85,12 @@ export class StateDigest {
   private foldObject(value: object, depth: number): void {
     checkDepth(depth);
     if (depth > GRAPH.depth && --this.deepObjectsLeft < 0) rejectNonPlainData(value);
-    if (Array.isArray(value) || ArrayBuffer.isView(value)) this.foldItems(ARRAY, value as ArrayLike<unknown>, depth);
+    if (Array.isArray(value) || (ArrayBuffer.isView(value) && 'length' in value))
+      this.foldItems(ARRAY, value as ArrayLike<unknown>, depth);
     else if (value instanceof Map) this.foldEntries(value, depth);
     else if (value instanceof Set) this.foldItems(SET, [...value], depth);
     else {
-      const form = digestedFormOf(value, this.usesJson);
+      const form = this.usesJson ? digestedFormOf(value) : value;
       if (form === value) this.foldRecord(value as Record<string, unknown>, depth);
       else this.fold(form, depth + 1);
     }

@@ -28,7 +28,7 @@ export function stateFields(root: string, state: unknown): StateField[] {
     } else if (!seen.has(given)) {
       seen.add(given);
       try {
-        const value = digestedFormOf(given, true);
+        const value = digestedFormOf(given);
         if (!isObject(value)) waiting.push([path, value]);
         else
           for (const [step, child] of childrenOf(value).slice(0, MAX_FIELDS - waiting.length))

@@ -1,6 +1,6 @@
 /** Lists the patches, in immer's format, between two snapshots that share their unchanged parts. */
 import { isObject } from '../base/objects.ts';
-import { isPlainRecord } from '../base/same-data.ts';
+import { isPlainRecord } from '../base/values/kinds.ts';
 import type { StatePath } from './state-changes.ts';
 import type { StatePatch } from './trace.ts';
 

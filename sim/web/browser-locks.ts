@@ -29,7 +29,7 @@ export function createLocks(loop: NodeLoop): object {
   async function request(name: unknown, ...rest: [Work] | [Options | undefined, Work]): Promise<unknown> {
     const [options, work] = rest.length === 1 ? [undefined, ...rest] : rest;
     const { mode = 'exclusive', ifAvailable, steal, signal }: Options = options ?? {};
-    if (steal) loop.reject('the option steal of navigator.locks cannot be simulated: wait for the lock instead');
+    if (steal) loop.refuse('the option steal of navigator.locks cannot be simulated: wait for the lock instead');
     if (mode !== 'exclusive' && mode !== 'shared') throw new TypeError(`'${mode}' is not a valid mode of a lock`);
     signal?.throwIfAborted();
     const lock = { name: String(name), mode };

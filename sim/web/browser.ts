@@ -61,7 +61,7 @@ function createDocument(loop: NodeLoop, events: EventTarget): object {
     document.readyState = 'complete';
     fire(events, 'load');
   });
-  const set = (): never => loop.reject('document.cookie cannot be simulated: send the value in a header');
+  const set = (): never => loop.refuse('document.cookie cannot be simulated: send the value in a header');
   return Object.defineProperty(document, 'cookie', { get: () => '', set });
 }
 
@@ -101,7 +101,7 @@ export const browserGlobals =
     const classes = eventClasses();
     reportErrors(loop, window, events, classes);
     const navigate = (): never =>
-      loop.reject('a navigation cannot be simulated: leave location unchanged. A crash of the node reloads the page');
+      loop.refuse('a navigation cannot be simulated: leave location unchanged. A crash of the node reloads the page');
     const location = createLocation(navigate);
     const locationProperty = { configurable: true, enumerable: true, get: () => location, set: navigate };
     const values = {

@@ -5,6 +5,7 @@ import { requestName, type HeaderList } from './frames.ts';
 import { ABNORMAL, addStandardMembers, binaryOf, fire, NO_STATUS, SocketProtocol, STATES } from './socket.ts';
 import { refuse } from './through-models.ts';
 import { currentWebNode, type WebNode } from './web-node.ts';
+import { HANDLE } from '../base/values/kinds.ts';
 
 const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 const LONGEST_REASON = 123;
@@ -45,6 +46,7 @@ function open(web: WebNode, protocol: SocketProtocol, url: URL, headers: HeaderL
 }
 
 export class ClientSocket extends EventTarget {
+  static readonly [HANDLE] = true;
   static {
     Object.defineProperty(this, 'name', { value: 'WebSocket' });
     addStandardMembers(this);

@@ -1,5 +1,5 @@
 /** The messages of HTTP and WebSocket connections, and how reports show them. */
-import { parsedIfJson } from '../base/json-text.ts';
+import { parsedIfJson } from '../base/values/json-text.ts';
 
 export type HeaderList = [name: string, value: string][];
 

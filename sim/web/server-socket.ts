@@ -15,6 +15,7 @@ import {
   type Surroundings,
 } from './socket.ts';
 import type { WebEnd } from './web-end.ts';
+import { HANDLE } from '../base/values/kinds.ts';
 
 const LONGEST_REASON = 123;
 
@@ -24,6 +25,7 @@ const isValidCode = (code: number): boolean =>
   (code >= 1000 && code <= 1014 && (code < 1004 || code > ABNORMAL)) || (code >= 3000 && code <= 4999);
 
 class AcceptedSocket extends EventTarget {
+  static readonly [HANDLE] = true;
   static {
     addStandardMembers(this);
   }

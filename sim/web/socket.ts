@@ -1,7 +1,7 @@
 /** The standard's `WebSocket`, without its opening handshake. Both ends use it. */
 import type { InContext } from '../async/async-context.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
-import { builtInTypeOf } from '../base/built-in.ts';
+import { builtInTypeOf } from '../base/values/kinds.ts';
 import { s, type Micros } from '../base/time.ts';
 import type { Frame } from './frames.ts';
 import type { WebEnd } from './web-end.ts';

@@ -22,6 +22,7 @@ import {
 } from './frames.ts';
 import type { Server } from './server.ts';
 import type { WebNode } from './web-node.ts';
+import { noteCredentials } from './credentials.ts';
 
 /** The body of the call. The `keyOf` function of a model can read it. */
 export interface HttpCall {
@@ -87,6 +88,7 @@ export function exchangeThroughModel(
       if (outgoing.isStream || !part.isLast) return fail(refuse(web, 'a streamed request', url.href));
       const head = headOf(outgoing, part);
       if (signal?.aborted === true || !loop.admitsEffect(`sends ${requestName(method, head.url)}`)) return;
+      noteCredentials(loop.node.world, { type: 'request', ...head, ...part });
       const call = createCall(loop.node, model.ref, method, callOf(head, part, loop.node.id), {
         timeout: HEADERS_TIMEOUT,
       });

@@ -8,6 +8,7 @@ import { Delay, type NodeLoop } from '../async/node-loop.ts';
 import { s, type Micros } from '../base/time.ts';
 import type { CallError } from '../world/call-error.ts';
 import { shownFrame, subscriptionOf, type Frame } from './frames.ts';
+import { noteCredentials } from './credentials.ts';
 
 /** Node's `fetch` waits this long for a connection. */
 const CONNECT_TIMEOUT = s(10);
@@ -60,6 +61,7 @@ export class WebEnd extends End {
   /** `name` is that of the message in reports. */
   write(frame: Frame, name: string): void {
     this.usedAt = this.node.world.now;
+    noteCredentials(this.node.world, frame);
     if ('url' in frame) this.subscription = subscriptionOf(frame);
     if (!this.isClosed && this.loop.admitsEffect(`sends ${name}`)) this.send('message', frame, name);
   }

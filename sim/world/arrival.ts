@@ -137,7 +137,8 @@ function handle(world: World, index: number, kind: number, message: number, payl
   call?.to.connections?.reuse(call);
   let body = call === undefined ? payload : call.payload;
   // A duplicate has the same payload as its original, which a custom actor may have changed.
-  if (world.network.duplicated > 0 && world.nodes[index]?.guard !== undefined) body = world.guards.copier.copy(body);
+  const receiver = world.network.duplicated > 0 ? world.nodes[index] : undefined;
+  if (receiver?.guard !== undefined) body = world.guards.copyFor(receiver, body);
   const { steps, flows } = columns.actors[index] as CompiledActor;
   const step = steps[message];
   if (step !== undefined) {
@@ -237,9 +238,9 @@ function callStep(
   if (call === undefined || guard === undefined) return step(state, body, ctx);
   try {
     const reply = step(state, body, ctx);
-    return reply instanceof Op ? reply : guard.result(call.to, call.message, reply, step);
+    return reply instanceof Op ? reply : guard.result(call.to, call.message, reply);
   } catch (failure) {
-    throw failure instanceof CallError ? guard.reply(call.to, call.message, failure, step) : failure;
+    throw failure instanceof CallError ? guard.reply(call.to, call.message, failure) : failure;
   }
 }
 

@@ -1,5 +1,5 @@
 /** Records the operations of clients in the history, the digest and the trace. */
-import { canonicalJson } from '../base/json.ts';
+import { orderedJson } from '../base/values/comparable.ts';
 import type { OptionFields } from '../base/options.ts';
 import type { Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
@@ -51,7 +51,7 @@ export function recordInvocation(
     node,
     `${invocation.f} ${invocation.key ?? ''}`.trim(),
     world.queue.currentCause,
-    `#${id} ${canonicalJson(invocation.input)}`,
+    `#${id} ${orderedJson(invocation.input)}`,
   );
   return id;
 }
@@ -73,7 +73,7 @@ export function recordCompletion(
     node,
     `${operation.f} ${operation.key}`.trim(),
     world.queue.currentCause,
-    `#${id} ${outcome} ${canonicalJson(output)}`,
+    `#${id} ${outcome} ${orderedJson(output)}`,
   );
   return operation;
 }

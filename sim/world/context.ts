@@ -38,6 +38,7 @@ import { awaited, type ActorGuard } from './guards/actor-guard.ts';
 import { attempting, type Attempted } from './attempt.ts';
 import { createCall, duration } from './create-call.ts';
 import type { Narrator } from './narrator.ts';
+import { HANDLE } from '../base/values/kinds.ts';
 
 /** The part of NodeClock that an actor may read. */
 export type ClockView = Pick<NodeClock, 'wall' | 'monotonic'>;
@@ -53,6 +54,8 @@ const onlyForFlows = (what: string, instead: string): SimulationError =>
 
 /** The API that handlers receive as `ctx`: messaging, timers, clocks, CPU, disk, randomness and metrics. */
 export class Context<S = unknown> {
+  /** @internal */
+  static readonly [HANDLE] = true;
   readonly #world: World;
   readonly #index: number;
   readonly #actor: CompiledActor;
@@ -145,14 +148,12 @@ export class Context<S = unknown> {
   /** The current state, for reading in a flow. Read it again after each wait, and change it only through `update`. */
   get state(): S {
     if (this.#world.inStep) throw onlyForFlows('ctx.state', 'in a step, read the state argument');
-    this.#guard?.stateRead();
     return this.#node.state as S;
   }
 
   /** Changes the state from a flow. `recipe` mutates the state and cannot wait. Returns the result of `recipe`. */
   update<R>(recipe: (state: S) => R): R {
     if (this.#world.inStep) throw onlyForFlows('ctx.update', 'in a step, change the state argument');
-    this.#guard?.stateRead();
     return this.#world.step(this.#node, recipe as (state: unknown) => R);
   }
 

@@ -36,7 +36,7 @@ export function createCall(
   const attempt = (n: number): CallOp => {
     if (n > 1 && from.guard === undefined) from.ctx.narrator?.say(`retries a call to ${target.id} (attempt ${n})`);
     // A custom actor may have changed the payload of an earlier attempt.
-    const own = target.guard === undefined ? payload : world.guards.copier.copy(payload);
+    const own = target.guard === undefined ? payload : world.guards.copyFor(target, payload);
     return new CallOp(target, message, own, timeout, size, replySize);
   };
   return new FlowOp(retrying(retry, from.random, (d) => from.ctx.sleep(d), attempt));

@@ -10,7 +10,7 @@
  * The file system of programs also uses `journal`, `fsyncFiles` and `scan`, which actors do not have.
  */
 import { assert } from '../base/assert.ts';
-import { copyOf } from '../base/json.ts';
+import { copyOf } from '../base/values/copy-of.ts';
 import { NEVER, us, type Micros } from '../base/time.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
 import { exponential } from '../random/distribution.ts';

@@ -70,6 +70,8 @@ export class NodeClock {
   private monotonicFrozen = 0;
   /** Whether the node has read its wall clock. */
   wasRead = false;
+  /** Whether it has read the time of its start, which only an earlier fault changes. */
+  wasStartRead = false;
   /** The active clock faults. Each reading of the affected clock counts as an effect. */
   readonly wallEffects: Effect[] = [];
   readonly monotonicEffects: Effect[] = [];
@@ -120,6 +122,17 @@ export class NodeClock {
     return this.wallSegment.read(this.virtual.now) + this.affectedReads;
   }
 
+  /** The wall-clock time at which the process started. */
+  get wallAtStart(): number {
+    this.wasStartRead = true;
+    this.wasRead = true;
+    if (this.start.wall !== this.start.at && this.wallEffects.length > 0) {
+      credit(this.wallEffects);
+      this.owner?.readWrongClock();
+    }
+    return this.start.wall;
+  }
+
   /** Notes that a new process starts. This is no effect of a clock fault. */
   restart(): void {
     const { now } = this.virtual;
@@ -154,6 +167,8 @@ export class NodeClock {
   /** Shifts the wall clock by `by` µs in a way that NTP cannot detect, as if its time source were wrong too. */
   mislead(by: number): void {
     this.affectedReads += by;
+    // The nodes boot before the faults of the first instant begin.
+    if (this.virtual.now === this.start.at) this.restart();
     this.keepTurn();
   }
 

@@ -3,7 +3,8 @@
  * less often once it has used up an allowance. The cost of a run then stays proportional to its steps.
  */
 import type { Node } from './node.ts';
-import { Snapshots } from './snapshots.ts';
+import type { Snapshots } from '../base/values/snapshots.ts';
+import { snapshotsOf } from './guards/engine-objects.ts';
 
 /** The number of values that the snapshots of a node may read. */
 const ALLOWANCE = { initial: 20_000_000, perStep: 1_000 } as const;
@@ -19,7 +20,7 @@ export class ObservedState {
 
   constructor(node: Node) {
     this.node = node;
-    this.snapshots = new Snapshots(node);
+    this.snapshots = snapshotsOf(node);
   }
 
   refresh(): unknown {

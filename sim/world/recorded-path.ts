@@ -7,10 +7,10 @@
  *
  * A light recording does neither. It has the same rows, and only lists the changes of each step.
  */
-import { isPlainRecord } from '../base/same-data.ts';
+import { isPlainRecord } from '../base/values/kinds.ts';
 import { byName } from '../base/by-name.ts';
 import { enableMapSet, enablePatches, isDraft, produceWithPatches, setAutoFreeze, type Patch } from 'immer';
-import { copyOf } from '../base/json.ts';
+import { copyOf } from '../base/values/copy-of.ts';
 import { SimulationError } from '../base/errors.ts';
 import type { EventQueue } from '../kernel/event-queue.ts';
 import { addChanges, type StateChange } from '../trace/state-changes.ts';

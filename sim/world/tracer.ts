@@ -1,5 +1,5 @@
 /** Translates the world's events into trace rows. */
-import { CanonicalWriter } from '../base/json.ts';
+import { CanonicalWriter } from '../base/values/json.ts';
 import { isObject } from '../base/objects.ts';
 import { durationText } from '../base/time.ts';
 import type { Trace, TraceKind } from '../trace/trace.ts';
@@ -9,10 +9,11 @@ import type { Flow } from './actor.ts';
 import type { FlowRun } from './flow.ts';
 import type { Envelope } from './network.ts';
 import type { Node } from './node.ts';
-import { Snapshots } from './snapshots.ts';
+import type { Snapshots } from '../base/values/snapshots.ts';
 import type { World } from './world.ts';
 import type { CallOp, Response } from './call.ts';
 import { Narrator, type Commit } from './narrator.ts';
+import { snapshotsOf } from './guards/engine-objects.ts';
 
 export class Tracer {
   protected readonly world: World;
@@ -57,7 +58,7 @@ export class Tracer {
   private text(node: Node, given: unknown): string {
     const value = isObject(given) && SHOWN in given ? given[SHOWN] : given;
     if (!this.world.guards.hasCustomActors || node.nameOfFile !== undefined) return this.json.write(value);
-    return this.json.write((this.snapshots[node.index] ??= new Snapshots(node)).take(value));
+    return this.json.write((this.snapshots[node.index] ??= snapshotsOf(node)).take(value));
   }
 
   sent(from: Node, to: Node, kind: number, message: number, payload: unknown): number {

@@ -99,7 +99,7 @@ export class World {
   skippedReruns: { wasNeeded: boolean } | undefined = undefined;
   /** @internal Set if the run may handle further events once its result is complete. */
   mayContinue = false;
-  /** @internal Hides secrets in data that leaves the run, such as its result or an error. Programs set it. */
+  /** @internal Hides secrets in data that leaves the run, such as its result or an error. secrets/registry.ts sets it. */
   mask: (<T>(data: T) => T) | undefined = undefined;
   readonly observers: Observer[] = [];
   /** The run's inputs other than the scenario's code, each with its version or digest. */
@@ -457,7 +457,7 @@ export class World {
     const caller = call.callerNode as Node;
     // The guard of a custom actor has already copied its reply.
     const isModel = call.to.guard === undefined;
-    const value = isModel && caller.guard !== undefined ? this.guards.copier.copy(given) : given;
+    const value = isModel && caller.guard !== undefined ? this.guards.copyFor(caller, given) : given;
     this.logs?.replied(call, succeeded, value);
     if (succeeded) call.to.connections?.keep(call);
     call.to.callObserver?.(succeeded ? 'replied' : 'rejected', call, this.now, value);

@@ -3,7 +3,7 @@ import { Resolver } from 'node:dns';
 import { expect, test } from '@jest/globals';
 import { always, crash, inOwnTurn, reject, run } from '../../sim/index.ts';
 import { defineModel } from '../../sim/world/actor.ts';
-import { notesOf, now, play, scenarioOf, sleep } from './play.ts';
+import { notesOf, now, play, scenarioOf, sleep, refusalOf } from './play.ts';
 
 const ids = ['a', 'b'];
 const ignore = () => {};
@@ -170,7 +170,7 @@ test('an operation that shrinking has kept waits for its original time', async (
 });
 
 test('a handle of the host that no replaced function has refused fails the run at the end of its turn', async () => {
-  expect((await play(() => void new Resolver())).error).toMatch(/api-rules\.test\.ts:\d+.* is real I\/O/);
+  expect(await refusalOf(play(() => void new Resolver()))).toMatch(/api-rules\.test\.ts:\d+.* is real I\/O/);
 });
 
 test.each([

@@ -1,7 +1,7 @@
 /** Values whose contents are not public fields, such as those of Temporal, reach disks, peers and checks whole. */
 import { randomUUIDv7 } from 'node:crypto';
 import { expect, test } from '@jest/globals';
-import { comparableJson } from '../../sim/base/comparable.ts';
+import { comparableJson } from '../../sim/base/values/comparable.ts';
 import { linearizable, register } from '../../sim/index.ts';
 import { notesOf, play, sleep } from './play.ts';
 
@@ -26,6 +26,7 @@ const VALUES = [
   ['a date in a record', (n) => ({ on: new Temporal.PlainDate(2030, 1, n) })],
   ['a URL', (n) => new URL(`http://host/${n}`)],
   ['an instance with toJSON', (n) => new Shown(n)],
+  ['an instance with private fields', (n) => new Secret(n)],
 ];
 
 /** Writes the values 1 and 2, and then reads the value `read`. */
@@ -47,13 +48,7 @@ test.each(VALUES)('checks of states and of actors compare %s by its contents', (
   expect(new Set([1, 1, 2].map((n) => comparableJson(valueOf(n)))).size).toBe(2);
 });
 
-test('private fields that no check can see are an error in an input, but not in an output', async () => {
-  const saving = (input) => play(({ operation }) => operation({ f: 'save', input }, () => new Secret(1)));
-  await expect(saving(new Secret(1))).rejects.toThrow(/Secret/);
-  expect((await saving(1)).status).toBe('held');
-});
-
-test('an instance keeps its public fields, and a toJSON that throws does not fail the operation', async () => {
+test('an instance with private fields is its toJSON, and one that throws does not fail the operation', async () => {
   class Price extends Shown {
     amount = 5;
   }
@@ -65,7 +60,7 @@ test('an instance keeps its public fields, and a toJSON that throws does not fai
   const main = ({ operation }) => operation({ f: 'pay', input: new Price(1) }, () => new Broken(1));
   const { status, operations, actorWarnings } = await play(main);
   expect([status, actorWarnings]).toEqual(['held', undefined]);
-  expect(operations).toMatchObject([{ input: { amount: 5 }, outcome: 'ok' }]);
+  expect(operations).toMatchObject([{ input: 1, outcome: 'ok' }]);
 });
 
 test('storage and messages keep Temporal values', async () => {

@@ -17,7 +17,7 @@ import {
 import { watchLastingState } from '../../sim/run/lasting-state.ts';
 import { faultSchedules } from '../../testing/index.ts';
 import { temporaryFolders } from '../support/folders.ts';
-import { play, scenarioOf, sleep } from './play.ts';
+import { play, scenarioOf, sleep, refusalOf } from './play.ts';
 
 const newFolder = temporaryFolders('node-files');
 const faults = [crash({ node: 'a', at: '1s', for: '100ms' })];
@@ -87,10 +87,11 @@ test.each([
   [
     'real I/O',
     `import { connect } from 'node:net';\nexport default () => connect(9);`,
-    /^peer\.ts:2: .*net\.connect\(\) is real I/,
+    /^peer\.ts:2: net\.connect\(\) is real I/,
   ],
 ])('%s is cited at the line of the source', async (_, text, message) => {
-  expect((await play(fileOf(text))).error).toMatch(message);
+  const { error } = await play(fileOf(text)).catch((refusal) => ({ error: refusal.message }));
+  expect(error).toMatch(message);
 });
 
 test('a file can import on demand, and a package can read a file through a descriptor', async () => {
@@ -107,7 +108,7 @@ test('a file can import on demand, and a package can read a file through a descr
 
 test('a package that opens a file for writing is named', async () => {
   const writer = { 'node_modules/package/index.js': `require('fs').openSync(__dirname + '/log', 'w');` };
-  const { error } = await play(fileOf(`import 'package'; export default () => {};`, writer));
+  const error = await refusalOf(play(fileOf(`import 'package'; export default () => {};`, writer)));
   expect(error).toMatch(/fs\.openSync\(\) in the package package is real I/);
 });
 

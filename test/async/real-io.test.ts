@@ -16,18 +16,18 @@ import zlib from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { crash } from '../../sim/index.ts';
 import { temporaryFolders } from '../support/folders.ts';
-import { notesOf, now, play, sleep } from './play.ts';
+import { notesOf, now, play, sleep, refusalOf } from './play.ts';
 import { gapsOf } from '../support/gaps.ts';
 
 const newFolder = temporaryFolders('real-io');
-const HERE = /^real-io\.test\.ts:\d+: a \(peer\).*real I\/O/;
+const HERE = /^real-io\.test\.ts:\d+: .*real I\/O/;
 const ignore = () => {};
 
 /** The work starts only after a reboot, in a later turn, and the node catches its error. */
-async function refusalOf(act) {
+async function laterRefusalOf(act) {
   const main = async () => now() > 0 && (await sleep(5).then(act).catch(ignore));
   expect((await play(main)).status).toBe('held');
-  const { error } = await play(main, { faults: [crash({ node: 'a', at: '1s', for: '1s' })] });
+  const error = await refusalOf(play(main, { faults: [crash({ node: 'a', at: '1s', for: '1s' })] }));
   await sleep(20);
   return error;
 }
@@ -62,7 +62,7 @@ test.each([
   ['a server', (file) => createServer().listen(`${file}.socket`)],
 ])('%s is refused, and changes no file', async (_, act) => {
   const folder = newFolder({ log: 'data' });
-  const error = await refusalOf(() => act(join(folder, 'log')));
+  const error = await laterRefusalOf(() => act(join(folder, 'log')));
   // Node opens a stream's file in a later tick, in which the stack has no line of the caller.
   expect(error).toMatch(/real I\/O/);
   expect([fs.readdirSync(folder), fs.readFileSync(join(folder, 'log'), 'utf8')]).toEqual([['log'], 'data']);
@@ -71,7 +71,10 @@ test.each([
 test('a descriptor or a handle from before the run takes no bytes', async () => {
   const file = join(newFolder({ log: '' }), 'log');
   const handle = await fs.promises.open(file, 'w');
-  const errors = [await refusalOf(() => handle.write('x')), await refusalOf(() => fs.writeSync(handle.fd, 'x'))];
+  const errors = [
+    await laterRefusalOf(() => handle.write('x')),
+    await laterRefusalOf(() => fs.writeSync(handle.fd, 'x')),
+  ];
   await handle.close();
   expect([...errors, fs.readFileSync(file, 'utf8')]).toEqual([
     expect.stringMatching(HERE),
@@ -98,7 +101,7 @@ test('a socket makes no connection and sends no bytes', async () => {
     () => datagrams.send('x', datagrams.address().port, '127.0.0.1'),
   ];
   try {
-    for (const act of acts) expect(await refusalOf(act)).toMatch(HERE);
+    for (const act of acts) expect(await laterRefusalOf(act)).toMatch(HERE);
     await expect(play(() => fetch(`http://127.0.0.1:${port}`))).rejects.toThrow('127.0.0.1');
     expect(seen).toEqual(['connection']);
   } finally {
@@ -111,11 +114,11 @@ test('a socket makes no connection and sends no bytes', async () => {
 test('a channel or a zlib stream from outside the node is refused', async () => {
   const { port1, port2 } = new MessageChannel();
   const gzip = zlib.createGzip();
-  expect([await refusalOf(() => port1.postMessage(1)), threads.receiveMessageOnPort(port2)]).toEqual([
+  expect([await laterRefusalOf(() => port1.postMessage(1)), threads.receiveMessageOnPort(port2)]).toEqual([
     expect.stringMatching(HERE),
     undefined,
   ]);
-  expect(await refusalOf(() => gzip.write('x'))).toMatch(HERE);
+  expect(await laterRefusalOf(() => gzip.write('x'))).toMatch(HERE);
   port1.close();
 });
 
@@ -127,7 +130,7 @@ test.each([
   ['a DNS query', () => resolver.resolve4('localhost')],
   ['a BroadcastChannel', () => new BroadcastChannel('x')],
 ])('%s is refused', async (_, act) => {
-  expect(await refusalOf(act)).toMatch(HERE);
+  expect(await laterRefusalOf(act)).toMatch(HERE);
 });
 
 const newFlag = () => new Int32Array(new SharedArrayBuffer(4));
@@ -136,7 +139,7 @@ test.each([
   ['chdir', () => process.chdir('.')],
   ['Atomics.waitAsync', () => Atomics.waitAsync(newFlag(), 0, 0, 1)],
 ])('%s is refused as unsupported', async (name, act) => {
-  expect(await refusalOf(act)).toContain(name);
+  expect(await laterRefusalOf(act)).toContain(name);
 });
 
 test('a blocking wait is a gap if it has taken time', async () => {
@@ -154,7 +157,7 @@ test('shared memory arrives as a copy', async () => {
 });
 
 test('waiting for input is refused, but looking at the stream is not', async () => {
-  expect(await refusalOf(() => createInterface(process.stdin))).toMatch(/stdin is real I\/O/);
+  expect(await laterRefusalOf(() => createInterface(process.stdin))).toMatch(/stdin is real I\/O/);
   expect((await play(() => process.stdin.isTTY)).status).toBe('held');
 });
 

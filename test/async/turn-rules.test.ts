@@ -228,8 +228,9 @@ test('a closed port emits close once on each end, and gets no more messages', as
 function leftOver(type, resource, stack = '') {
   const work = new RealWork({ world: { cleanUps: [] }, site: () => ({ stack }) });
   work.created(undefined, type, resource);
-  const error = work.pending();
-  expect(work.pending()).toBeUndefined();
+  const loop = { node: { actor: { spec: {} } } };
+  const error = work.pending(loop);
+  expect(work.pending(loop)).toBeUndefined();
   return error?.message;
 }
 

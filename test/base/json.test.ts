@@ -1,7 +1,8 @@
 import { inspect } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { canonicalJson, copyOf } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
+import { copyOf } from '../../sim/base/values/copy-of.ts';
 
 /** A reference implementation: sorts keys for `JSON.stringify`. */
 const sorted = (value: unknown): unknown => {
@@ -54,7 +55,7 @@ describe('canonical JSON', () => {
     ['a map, in the order of insertion', new Map([['b', 1], ['a', 2]]), '{"Map":[["b",1],["a",2]]}'], // prettier-ignore
     ['a set', new Set(['x', 2]), '{"Set":["x",2]}'],
     ['bytes', new Uint8Array([1, 255]), '[1,255]'],
-    ['an opaque value, by its snapshot', { snapshot: () => [1, 2] }, '[1,2]'],
+    ['a value with toJSON', { toJSON: () => [1, 2] }, '[1,2]'],
     ['numbers that JSON lacks', [-0, NaN, Infinity, 1n], '[-0,"NaN","Infinity","1n"]'],
     ['nothing', [undefined, null], '[null,null]'],
     ['what must be escaped', ['"', '\\', '\n', '\ud800', 'é'], '["\\"","\\\\","\\n","\\ud800","é"]'],

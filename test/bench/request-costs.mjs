@@ -41,14 +41,9 @@ function design(requests) {
   return { result, served: result.operations.filter(({ outcome }) => outcome === 'ok').length };
 }
 
-/** Runs a client that calls a store, which syncs each write to its disk. */
+/** Runs a client that calls a store, which replies at once. */
 function actors(requests) {
   let served = 0;
-  function* put(ctx, value) {
-    ctx.disk.write('value', value);
-    yield* ctx.disk.fsync();
-    return {};
-  }
   function* send(ctx, store) {
     for (; served < requests; served++) {
       yield* ctx.call(store, 'put', { value: served }, { timeout: s(1) });
@@ -56,7 +51,7 @@ function actors(requests) {
     }
   }
   const scenario = scenarioWith(({ world }) => {
-    const on = { put: (_state, { value }, ctx) => put(ctx, value) };
+    const on = { put: () => ({}) };
     const store = world.node('store', { actor: defineActor({ role: 'store', init: () => ({}), on }) });
     const start = (_state, ctx) => ctx.spawn(send(ctx, store));
     world.node('client', { actor: defineActor({ role: 'client', init: () => ({}), start }) });

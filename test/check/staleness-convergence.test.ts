@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import { firstValueDifference } from '../../sim/check/core/value-difference.ts';
 import { checkStaleness, checkVersionsBehind } from '../../sim/check/consistency/bounded-staleness.ts';
 import { checkConvergence, checkStrongConvergence } from '../../sim/check/consistency/convergence.ts';

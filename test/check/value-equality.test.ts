@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { comparableJson } from '../../sim/base/comparable.ts';
+import { comparableJson } from '../../sim/base/values/comparable.ts';
 import * as checks from '../../sim/index.ts';
 import { Stage } from './stage.ts';
 
@@ -66,7 +66,7 @@ const VALUES = [
   [setOf(1, 2), setOf(2, 1), setOf(1, '2')],
   [mapOf(['a', 1], ['b', 2]), mapOf(['b', 2], ['a', 1]), mapOf(['a', 2], ['b', 1])],
   [{ rows: [setOf(1, 2), 3] }, { rows: [setOf(2, 1), 3] }, { rows: [3, setOf(1, 2)] }],
-  [[{ snapshot: () => setOf(2, 1) }], [setOf(1, 2)], [[1, 2]]],
+  [[{ toJSON: () => setOf(2, 1) }], [setOf(1, 2)], [[1, 2]]],
   [{ total: 0 }, { total: -0 }, { total: -0.5 }],
   [[1n], [1n], [2n]],
   [new Date(1), new Date(1), new Date(2)],

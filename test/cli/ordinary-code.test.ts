@@ -104,8 +104,8 @@ describe('the command line @slow', () => {
     expect(orrery(command)).toEqual({ status: 5, output: expect.stringMatching(/a\.doc\.address is \d+ in one run/) });
   });
 
-  test('names a field that only the digest reads', () => {
-    const top = HANDLE.replace('METHOD', 'toJSON() { return 1; } snapshot() { return { at: this.address }; }');
+  test('names a field of the result of toJSON', () => {
+    const top = HANDLE.replace('METHOD', 'toJSON() { return { at: this.address }; }');
     const { output } = project({ top, init: '{ doc: new Handle() }', holds: 'false' })('run own.mjs');
     expect(output).toMatch(/a\.doc\.at is \d+ in one run/);
   });

@@ -190,18 +190,18 @@ cyclic.push(cyclic);
 
 test.each([
   [ignore, '[function]'],
-  [[1n, Symbol('s'), null], '["1","Symbol(s)",null]'],
+  [[1n, Symbol('s'), null], '["1n","Symbol(s)",null]'],
   ['two words', '"two words"'],
-  [{ pool: new Pool(), other: new (class {})() }, '{"pool":"[Pool]","other":"[object]"}'],
+  [{ pool: new Pool(), other: new (class {})() }, '{"other":"[object]","pool":"[Pool]"}'],
   [Object.create(null, { shown: { value: 1, enumerable: true }, hidden: { value: 2 } }), '{"shown":1}'],
-  [cyclic, '[[[[[["[…]"]]]]]]'],
+  [cyclic, '["[circular]"]'],
 ])('the value %# is described as %s', (value, expected) => {
   expect(describeValue(value)).toBe(expected);
 });
 
-test('the copy of a large value is bounded', () => {
-  const copy = plainCopy(Array.from({ length: 900 }, () => ({ n: 1 })));
-  expect([copy[0], copy.at(-1)]).toEqual([{ n: 1 }, '[…]']);
+test('the copy of a large value is whole', () => {
+  const rows = Array.from({ length: 2_000 }, (_, n) => ({ n }));
+  expect(plainCopy(rows)).toEqual(rows);
 });
 
 test('an error is described by its name and message, and any other reason by its value', () => {

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { readRecording } from '../../programs/clients/har/recording.ts';
 import { bodyOf } from '../../programs/clients/sessions/step-body.ts';
 import { fill, fillText, percentDecoded } from '../../programs/clients/sessions/template.ts';
-import { Mask } from '../../programs/secrets/mask.ts';
+import { Mask } from '../../sim/secrets/mask.ts';
 import { entry, harText, withFile } from './har/builder.ts';
 
 const TOKEN = 'u7Kq2Zx9Lm4Rb8Tw3Hc';

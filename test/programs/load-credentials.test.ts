@@ -1,9 +1,8 @@
 /** Which values of a load are masked. All credentials are made up. */
 import { expect, test } from '@jest/globals';
-import { credentialMasker } from '../../programs/secrets/load-credentials.ts';
+import { credentialMasker, registryOf } from '../../sim/secrets/registry.ts';
 import { grpcLoad } from '../../programs/clients/load/grpc-load.ts';
 import { httpLoad } from '../../programs/http-load.ts';
-import { secretsOf } from '../../programs/secrets/run-secrets.ts';
 import { newWorld } from '../support/bare-world.ts';
 
 const TOKEN = 'u7Kq2Zx9Lm4Rb8Tw3Hc';
@@ -11,9 +10,9 @@ const UUID = '0b9f6c1e-52aa-4f0e-9d37-7c41e8a2b6d5';
 
 function secretsFor(requests, others = []) {
   const world = newWorld();
-  secretsOf(world).addSecrets(others);
+  registryOf(world).add(others);
   credentialMasker(world, 'users')(requests);
-  return secretsOf(world);
+  return registryOf(world);
 }
 
 test.each([

@@ -2,11 +2,12 @@
 import { inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { Mask } from '../../programs/secrets/mask.ts';
-import { secretsIn } from '../../programs/secrets/values.ts';
+import { Mask } from '../../sim/secrets/mask.ts';
 import { matcherOf } from '../../sim/faults/inject/step-match.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { StepWatcher } from '../../sim/world/steps.ts';
+import { secretsIn } from '../../programs/secrets/env-text.ts';
+import { secretsOfVariables, credentialsInCode } from '../../sim/secrets/credentials.ts';
 
 const maskOf = (text, file = '.env') => new Mask().add(secretsIn(file, text));
 
@@ -127,4 +128,23 @@ test('text before a part of a structured secret stays readable', () => {
 test('a secret number is masked in the data of an operation, and not in its time', () => {
   const operationWith = (pin) => ({ invokedAt: 4821, input: { cards: [{ pin, limit: 5000 }] }, output: pin });
   expect(maskOf('PIN=4821').data(operationWith(4821))).toEqual(operationWith('[masked PIN]'));
+});
+
+test('the bytes of a secret are masked, as a list and as its text, and other numbers are not', () => {
+  const value = 'hostJ8s5Fg37PwEr46';
+  const mask = new Mask().add([{ name: 'TOKEN', value }]);
+  const bytes = [...Buffer.from(value)];
+  const other = bytes.toReversed();
+  const masked = '[masked TOKEN]';
+  expect(mask.data([bytes, Buffer.from(value), bytes.join(), other])).toEqual([masked, masked, masked, other]);
+});
+
+test.each([
+  [{ DATABASE_URL: 'postgres://polls:polls@db/polls' }, []],
+  [{ POSTGRES_USER: 'polls', POSTGRES_PASSWORD: 'polls' }, []],
+  [{ DATABASE_URL: 'postgres://polls:rainbow@db/polls' }, ['rainbow']],
+  [{ POSTGRES_USER: 'polls', POSTGRES_PASSWORD: 'rainbow' }, ['rainbow']],
+])('the variables %j have the secrets %j', (variables, values) => {
+  for (const secrets of [secretsOfVariables(variables), credentialsInCode(JSON.stringify(variables))])
+    expect(secrets.map(({ value }) => value)).toEqual(values);
 });

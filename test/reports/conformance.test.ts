@@ -19,7 +19,7 @@ import { searched } from '../search/storm-scenarios.ts';
 const assets = { script: '', style: '' };
 const replayCommand = 'orrery run probe';
 const FINDINGS = ['the first is wrong', 'the second is wrong'];
-const WARNINGS = ['mind the gap', 'shares memory'];
+const WARNINGS = ['mind the gap'];
 const EXIT_CODES = { passed: 0, failed: 1, error: 2, undecided: 3, empty: 4, 'not deterministic': 5, interrupted: 130 };
 
 const unsure = {
@@ -42,13 +42,12 @@ const scenarioOf = (outcome, warns, expected = holds()) =>
     question: 'Do all formats agree?',
     duration: '2s',
     build({ world }) {
-      const start = (state, ctx) => void (warns && ctx.send(ctx.self, 'take', state));
       return {
-        node: world.node('n1', { actor: defineActor({ role: 'server', init: () => ({}), start, on: { take() {} } }) }),
+        node: world.node('n1', { actor: defineActor({ role: 'server', init: () => ({}) }) }),
       };
     },
     checks: () => CHECKS[outcome],
-    warnings: () => (warns ? [WARNINGS[0]] : []),
+    warnings: () => (warns ? WARNINGS : []),
     expect: expected,
   });
 

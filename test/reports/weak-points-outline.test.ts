@@ -21,8 +21,8 @@ const unsure = {
 };
 
 /** Scans only a node that no request needs. */
-function scan(changes, start = () => {}) {
-  const actor = defineActor({ role: 'server', init: () => ({ list: [] }), start, on: { take() {} } });
+function scan(changes, notices = []) {
+  const actor = defineActor({ role: 'server', init: () => ({}) });
   const build = (context) => {
     context.world.node('spare', { actor });
     return base.build(context);
@@ -30,7 +30,7 @@ function scan(changes, start = () => {}) {
   const scenario = { ...base, build, ...changes };
   const baseline = baselineRun(scenario);
   const damage = faultImpact(scenario, { kind: 'kill', nodes: ['spare'] }, baseline);
-  return weakPointsOutline(baseline, [damage], { notices: [], policy: { strict: true, accepted: [] } });
+  return weakPointsOutline(baseline, [damage], { notices, policy: { strict: true, accepted: [] } });
 }
 
 test.each([
@@ -42,7 +42,9 @@ test.each([
   expect(scan(changes).status).toBe(status);
 });
 
-test('a mistake in an actor fails a strict scan', () => {
-  const outline = scan({}, ({ list }, ctx) => ctx.send(ctx.self, 'take', { list }));
-  expect(outline).toMatchObject({ status: 'failed', warnings: [{ code: 'shared-payload' }] });
+test('a warning fails a strict scan', () => {
+  expect(scan({}, [{ code: 'custom', subject: '', message: 'mind the gap' }])).toMatchObject({
+    status: 'failed',
+    warnings: [{ code: 'custom' }],
+  });
 });

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { overlaps } from '../../explain/calls/overlap.ts';
 import { httpDecoder } from '../../programs/os/protocols/http.ts';
-import { Mask } from '../../programs/secrets/mask.ts';
+import { Mask } from '../../sim/secrets/mask.ts';
 import { PostgresDecoder } from '../../services/postgres/steps.ts';
 import { RedisDecoder } from '../../services/redis/steps.ts';
 

@@ -9,7 +9,10 @@ const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'project', 'd
 
 /** They replace or inspect the host's globals, and no result of a run depends on what they find. */
 const HOST_WATCHERS: readonly string[] = [
+  'sim/base/local-functions.ts',
   'sim/base/runtime.ts',
+  'sim/base/values/built-in.ts',
+  'sim/base/values/private-fields.ts',
   'sim/world/host/callbacks.ts',
   'sim/world/host/calls.ts',
   'sim/world/host/forwarders.ts',
@@ -17,7 +20,7 @@ const HOST_WATCHERS: readonly string[] = [
 ];
 
 /** The runtime of async nodes, and the scenarios that use it. Their promises and timers are simulated. */
-const ASYNC = /^(sim\/(async|exercise|web)\/|scenarios\/async[/-])/;
+const ASYNC = /^(sim\/(async|exercise|secrets|web)\/|scenarios\/async[/-])/;
 
 /** It interrupts an endless loop after a wall-clock time. */
 const HANG_GUARD = /^sim\/run\/hangs\/(interrupt|sampler)\.ts$/;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import { Digest, textDigest } from '../../sim/trace/digest.ts';
 
 const digestOf = (values: readonly number[]): string => {

@@ -1,7 +1,7 @@
 /** The two recorders of state changes agree with each other, and a tracked step does what a plain one does. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { copyOf } from '../../sim/base/json.ts';
+import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { run } from '../../sim/index.ts';
 import { addChanges } from '../../sim/trace/state-changes.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { canonicalJson, copyOf } from '../../sim/base/json.ts';
-import { isSameData } from '../../sim/base/same-data.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
+import { copyOf } from '../../sim/base/values/copy-of.ts';
+import { isSameData } from '../../sim/base/values/same-data.ts';
 import { Digest } from '../../sim/trace/digest.ts';
 import { StateDigest } from '../../sim/trace/state-digest.ts';
 
@@ -70,10 +71,9 @@ describe('the digest of a state', () => {
     expect(new Set(apart.map(digestOf)).size).toBe(apart.length);
   });
 
-  test('treats undefined as absent, bytes as an array, and an opaque value as its snapshot', () => {
+  test('treats undefined as absent, and bytes as an array', () => {
     expect(digestOf({ a: 1, b: undefined })).toBe(digestOf({ a: 1 }));
     expect(digestOf(new Uint8Array([1, 2]))).toBe(digestOf([1, 2]));
-    expect(digestOf([{ snapshot: () => [1] }])).toBe(digestOf([[1]]));
     expect(digestOf(10n)).not.toBe(digestOf(10));
   });
 

@@ -102,8 +102,8 @@ describe('the globals', () => {
     ["location.href = '/login'", 'a navigation cannot be simulated'],
     ["window.location = '/login'", 'a navigation cannot be simulated'],
     ["await navigator.locks.request('a', { steal: true }, note)", 'steal of navigator.locks cannot be simulated'],
-  ])('%s fails the run, even if it is caught', async (code, text) => {
-    expect(await failureOf(`try { ${code}; } catch {}`)).toContain(text);
+  ])('%s is refused, even if it is caught', async (code, text) => {
+    await expect(visit(`try { ${code}; } catch {}`)).rejects.toThrow(text);
   });
 
   test.each([

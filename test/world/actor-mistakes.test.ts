@@ -17,7 +17,6 @@ import {
   type Scenario,
 } from '../../sim/index.ts';
 import { evaluatedPilotRun } from '../../sim/run/pilot-verdicts.ts';
-import { coverageOf, mergeCoverage } from '../../sim/search/coverage/coverage.ts';
 import { ticking, type Data, type State, type Tick } from './ticking.ts';
 import { gapsOf } from '../support/gaps.ts';
 
@@ -35,8 +34,6 @@ function errorOf(scenario: Scenario) {
   }
   throw new Error('the run has no mistake');
 }
-
-const warning = (code: string, line: string) => [[code, expect.stringContaining(line)]];
 
 /** Returns the fast run, after comparing it with recorded ones. */
 function runAll(scenario: Scenario, faults: Fault[] = []) {
@@ -67,14 +64,14 @@ describe('shared memory', () => {
     ['from the first message', ({ list }) => ({ list })],
     ['of the whole state', (state) => state],
     ['from a late message', ({ list, ticks }) => (ticks < 70 ? {} : { list })],
-  ])('%s is reported, and does not cross a partition', (_, dataOf) => {
+  ])('%s does not cross a partition', (_, dataOf) => {
     const harmless = runAll(replicating(dataOf));
     expect(harmless.status).toBe('held');
-    expect(warnings(harmless)).toEqual(warning('shared-payload', 'dataOf(state)'));
+    expect(warnings(harmless)).toEqual([]);
     expect(runAll(replicating(dataOf), cut).status).toBe('violated');
   });
 
-  test('in one message that is not inspected cannot cause a pass', () => {
+  test('in a single message cannot cause a pass', () => {
     const once = replicating(({ list, ticks }) => ({ list: ticks === 80 ? list : [...list] }));
     expect(runAll(once, cut).status).toBe('violated');
   });
@@ -88,8 +85,7 @@ describe('shared memory', () => {
         { until: 1, most: 1, begin: (live) => void live.add(cut[0] as Fault), step() {} },
         (all) => all,
       ) ?? {};
-    const { digest, actorWarnings } = run(scenario, { faults });
-    expect(result).toMatchObject({ status: 'violated', digest, actorWarnings });
+    expect(result).toMatchObject({ status: 'violated', digest: run(scenario, { faults }).digest });
   });
 
   test('is not reported for copies or node references, which keep their identity', () => {
@@ -138,11 +134,10 @@ describe('shared memory', () => {
         },
       },
     ],
-  ])('in the reply of %s is reported and copied', (_, peer) => {
+  ])('in the reply of %s is copied', (_, peer) => {
     const unchanged = finalState('unchanged', (view) => view.state<State>('b1')?.list.length === 0);
     const result = runAll(ticking(asking, { b: peer, checks: [unchanged] }));
     expect(result.status).toBe('held');
-    expect(warnings(result)).toEqual(warning('shared-payload', 'state.list'));
   });
 
   test('does not link the receivers of a broadcast, a duplicate or a retry', () => {
@@ -158,11 +153,6 @@ describe('shared memory', () => {
     }, 4);
     runAll(ticking(tick, { b: { on: { take } } }), [duplicate({ at: '25ms', probability: 1 })]);
     expect([...seen]).toEqual([0]);
-  });
-
-  test('appears once in the coverage of many runs', () => {
-    const one = coverageOf(run(replicating(({ list }) => ({ list }))));
-    expect(mergeCoverage(one, one).actorWarnings).toHaveLength(1);
   });
 });
 
@@ -274,7 +264,7 @@ describe('a background flow that ends with a failure', () => {
   });
 });
 
-test('an instance on the disk is reported only if it loses private fields', () => {
+test('an instance on the disk is a mistake only if it loses private fields', () => {
   class Open {
     value = 1;
   }
@@ -282,7 +272,7 @@ test('an instance on the disk is reported only if it loses private fields', () =
     #value = 1;
     read = () => this.#value;
   }
-  const writing = (record) => warnings(run(ticking((_, ctx) => ctx.disk.write('file', { record }))));
-  expect(writing(new Open())).toEqual([]);
-  expect(writing(new Closed())).toEqual(warning('private-fields', 'ctx.disk.write'));
+  const writing = (record) => ticking((_, ctx) => ctx.disk.write('file', { record }));
+  expect(warnings(run(writing(new Open())))).toEqual([]);
+  expect(lineOf(errorOf(writing(new Closed())).message)).toContain('ctx.disk.write');
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { canonicalJson } from '../../sim/base/json.ts';
+import { canonicalJson } from '../../sim/base/values/json.ts';
 import { ms, s } from '../../sim/base/time.ts';
 import { Trace } from '../../sim/trace/trace.ts';
 import { defineActor } from '../../sim/world/actor.ts';
@@ -42,7 +42,11 @@ describe('data on a disk', () => {
   test('is appended in time proportional to the record, not to the log', () => {
     const copiesOf = (records: number): number => {
       let copies = 0;
-      const record = { snapshot: () => ++copies };
+      const record = {
+        get n() {
+          return ++copies;
+        },
+      };
       logOf(function* (ctx) {
         for (let i = 0; i < records; i++) {
           ctx.disk.append('log', record);

@@ -1,4 +1,4 @@
-/** The validation of an actor, and the search for shared payloads and for operations that nothing has waited for. */
+/** The validation of an actor, and the search for operations that nothing has waited for. */
 import { expect, test } from '@jest/globals';
 import { ConfigError } from '../../sim/index.ts';
 import { defineModel } from '../../sim/world/actor.ts';
@@ -90,45 +90,6 @@ test('a plain yield is reported for the operations of the actor only', () => {
 
 const newGuard = () => newWorld().guards.of(actorOf());
 
-test('each message has its own samples, so a rare one among many others is inspected', () => {
-  const guard = newGuard();
-  const node = { state: { list: [] } };
-  for (const send of ['payload', 'reply']) {
-    for (let i = 0; i < 20; i++) guard[send](node, 'frequent', []);
-    guard[send](node, 'rare', node.state.list);
-  }
-  expect(guard.advice().map(({ subject }) => subject)).toEqual(['r: payload of rare', 'r: reply to rare']);
-});
-
-test('the source of a flow’s shared reply is its last use of the state, from the second reply on', () => {
-  const guard = newGuard();
-  const node = { state: { list: [] } };
-  const sourceAfterReply = () => {
-    guard.stateRead();
-    guard.reply(node, 'get', node.state.list);
-    return guard.advice()[0].source;
-  };
-  expect([sourceAfterReply(), sourceAfterReply()]).toEqual([undefined, expect.stringMatching(/^guarded-actors/)]);
-});
-
-test('a message is not blamed for the objects of another', () => {
-  const guard = newGuard();
-  const node = { state: { list: [] } };
-  for (const [message, payload] of Object.entries({ clean: {}, shared: node.state.list }))
-    guard.payload(node, message, payload);
-  guard.payload(node, 'clean', {});
-  expect(guard.advice().map(({ subject }) => subject)).toEqual(['r: payload of shared']);
-});
-
-test.each([
-  ['plain data', [], /sent a copy/],
-  ['an instance', new (class Job {})(), /verdicts may be wrong/],
-])('the warning about shared %s says whether the verdicts hold', (_, own, effect) => {
-  const guard = newGuard();
-  guard.payload({ state: { own } }, 'put', { own });
-  expect(guard.advice()).toMatchObject([{ message: expect.stringMatching(effect) }]);
-});
-
 test.each([
   ['was never started', true, /has no effect/],
   ['was yielded without a star', false, /failure are lost/],
@@ -140,21 +101,11 @@ test.each([
   expect(guard.forgottenWaits()).toMatchObject([{ message: expect.stringMatching(effect) }]);
 });
 
-test('an actor that extends a model is warned only about its own lines', () => {
+test('only the code of a user has a guard', () => {
   const model = defineModel(actorOf());
-  const subjectsOf = (actor) => {
-    const guard = newWorld().guards.of(actor);
-    const node = { state: { list: [] } };
-    guard?.payload(node, 'own', node.state.list);
-    guard?.reply(node, 'unlocated', node.state.list);
-    return guard?.advice().map(({ subject }) => subject);
-  };
-  expect([actorOf(), { ...model }, model, { ...model, process: {} }].map(subjectsOf)).toEqual([
-    ['r: payload of own', 'r: reply to unlocated'],
-    ['r: payload of own'],
-    undefined,
-    undefined,
-  ]);
+  const extendsModel = (actor) => newWorld().guards.of(actor)?.extendsModel;
+  const actors = [actorOf(), { ...model }, model, { ...model, process: {} }];
+  expect(actors.map(extendsModel)).toEqual([false, true, undefined, undefined]);
 });
 
 test.each([

@@ -1,10 +1,10 @@
-/** The copies of payloads and of shared state, and the samples that find shared memory. */
+/** The copies of payloads and of shared state. */
 import { expect, test } from '@jest/globals';
 import { CallError } from '../../sim/index.ts';
 import { blankLike, contentsOf, hasContents, setContents } from '../../sim/world/guards/object-contents.ts';
-import { PayloadCopier } from '../../sim/world/guards/payload-copier.ts';
-import { MessageSample } from '../../sim/world/guards/shared-memory.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
+import { Copier } from '../../sim/base/values/copier.ts';
+import { EngineCopyRules } from '../../sim/world/guards/engine-objects.ts';
 
 class Job {
   list = [1];
@@ -18,8 +18,7 @@ class BusyError extends Error {
   name = 'BusyError';
 }
 
-const copier = () => new PayloadCopier([], false);
-const flatten = (instance) => ({ ...instance });
+const copied = (value, instances = 'cloned') => new Copier(new EngineCopyRules([], false)).copy(value, instances);
 const bury = (value, depth) => (depth === 0 ? value : [bury(value, depth - 1)]);
 const dig = (value, depth) => (depth === 0 ? value : dig(value[0], depth - 1));
 
@@ -40,7 +39,7 @@ test.each(Object.keys(HOLDERS))('an object in %s is copied once, at any depth', 
   for (const depth of [0, 48, 49, 50, 60]) {
     const inner = { n: 1 };
     const holder = hold(inner);
-    const [first, deep] = copier().copy([inner, bury(holder, depth)]);
+    const [first, deep] = copied([inner, bury(holder, depth)]);
     const copy = dig(deep, depth);
     expect([take(copy) === first, first === inner, copy === holder]).toEqual([true, false, false]);
     expect(Reflect.ownKeys(copy)).toEqual(Reflect.ownKeys(holder));
@@ -51,71 +50,35 @@ test.each(Object.keys(HOLDERS))('an object in %s is copied once, at any depth', 
 test('a very deep payload does not overflow the stack', () => {
   let chain = { next: undefined };
   for (let i = 0; i < 20_000; i++) chain = i % 2 === 0 ? [chain] : { next: chain };
-  expect(copier().copy(chain).next[0]).not.toBe(chain.next[0]);
+  expect(copied(chain).next[0]).not.toBe(chain.next[0]);
 });
 
-test('an instance is passed as it is, or stored as structuredClone would', () => {
+test('an instance is sent with its class, and stored as structuredClone would', () => {
   for (const instance of [new Job(), new BusyError('busy')]) {
-    const stored = copier().copy(instance, flatten);
-    expect([copier().copy(instance) === instance, { ...stored }]).toEqual([true, { ...instance }]);
+    const stored = copied(instance, 'flattened');
+    expect([copied(instance) === instance, copied(instance), { ...stored }]).toStrictEqual([
+      false,
+      instance,
+      { ...instance },
+    ]);
     expect(stored.constructor.name).toBe(structuredClone(instance).constructor.name);
   }
-  expect(copier().copy(new Bytes())).toStrictEqual(new Uint8Array([1, 2]));
-});
-
-test('an object with a snapshot is stored as that, and sent as it is, at any depth', () => {
-  const opaque = { hidden: 1, snapshot: () => ({ shown: 2 }) };
-  for (const depth of [0, 60]) {
-    const [stored, sent] = [flatten, undefined].map((how) => dig(copier().copy(bury(opaque, depth), how), depth));
-    expect([stored, sent]).toEqual([{ shown: 2 }, opaque]);
-  }
+  expect(copied(new Bytes())).toStrictEqual(new Uint8Array([1, 2]));
 });
 
 test('the copy of a small Buffer is a Buffer with its own bytes', () => {
   const bytes = Buffer.from('ab');
-  const copy = copier().copy(bytes);
+  const copy = copied(bytes);
   bytes.fill(0);
   expect([Buffer.isBuffer(copy), String(copy)]).toEqual([true, 'ab']);
 });
 
 test('a rejection is copied for its detail, and the fields of a copied array can be changed', () => {
   const [plain, detailed] = [undefined, { n: 1 }].map((detail) => new CallError('rejected', 'no', 'no', true, detail));
-  const copy = copier().copy(detailed);
-  expect([copier().copy(plain) === plain, copy, copy.detail === detailed.detail]).toEqual([true, detailed, false]);
+  const copy = copied(detailed);
+  expect([copied(plain) === plain, copy, copy.detail === detailed.detail]).toEqual([true, detailed, false]);
   const list = Object.assign([1], { field: 2 });
-  expect(Object.getOwnPropertyDescriptors(copier().copy(list))).toEqual(Object.getOwnPropertyDescriptors(list));
-});
-
-test('the first messages are inspected, then ever fewer, and a few that are larger than all before', () => {
-  const dueAmong = (sizes) => {
-    const sample = new MessageSample();
-    return sizes.flatMap((objects, i) => (sample.isDue(objects) ? i + 1 : []));
-  };
-  expect(dueAmong(Array(300).fill(1))).toEqual([1, 2, 3, 4, 16, 64, 256]);
-  expect(dueAmong(Array.from({ length: 20 }, (_, i) => i))).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 16]);
-});
-
-test.each([
-  ['the state', (sent) => sent, 'the state'],
-  ['a field', (sent) => ({ n: 1, own: sent }), 'state.own'],
-  ['a record', (sent) => ({ other: [{}], own: { sent } }), 'state.own'],
-  ['a Map', (sent) => ({ own: new Map([['k', sent]]) }), 'state.own'],
-  ['a Set', (sent) => ({ own: new Set([sent]) }), 'state.own'],
-  ['the end of a long list', (sent) => ({ own: [...Array.from({ length: 500 }, () => ({})), sent] }), 'state.own'],
-  ['an instance, whose fields are its own', (sent) => ({ own: Object.assign(new Job(), { sent }) }), undefined],
-  ['a state that is a number', () => 1, undefined],
-  ['a frozen form', (sent) => ({ own: Object.freeze(sent) }), undefined],
-])('the place of a payload that is also in %s', (_, stateOf, expected) => {
-  const sent = { n: 1 };
-  const sample = new MessageSample();
-  expect([sample.inspect({ sent }, stateOf(sent), copier()), sample.shared]).toEqual([Boolean(expected), expected]);
-});
-
-test('a payload that the sender stores later is found, and an instance is recognised', () => {
-  const job = new Job();
-  const sample = new MessageSample();
-  const found = [sample.inspect({ job }, {}, copier()), sample.inspect({}, { job }, copier())];
-  expect([found, sample.isInstance, sample.isDue(1)]).toEqual([[false, true], true, false]);
+  expect(Object.getOwnPropertyDescriptors(copied(list))).toEqual(Object.getOwnPropertyDescriptors(list));
 });
 
 test.each([

@@ -281,7 +281,7 @@ test('a module without I/O works outside a run, and in an actor only computes', 
       try {
         act();
       } catch ({ message }) {
-        errors.push(message.split(' ')[0]);
+        errors.push(/\S+\(\)/.exec(message)[0]);
       }
   });
   expect([status, errors]).toEqual(['undecided', [6, 0, 'fs.readFileSync()', 'fs/promises.stat()', 'net.Socket()']]);

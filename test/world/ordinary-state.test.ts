@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { packStates, unpackStates } from '../../reports/packing/recorded-states.ts';
 import { StateHistory } from '../../reports/views/state-history.ts';
 import { always, crash, run } from '../../sim/index.ts';
-import { PayloadCopier } from '../../sim/world/guards/payload-copier.ts';
 import { init, ticking } from './ticking.ts';
+import { Copier } from '../../sim/base/values/copier.ts';
 
 const fresh = () => ({ list: [], table: { counts: new Map(), seen: new Set() } });
 const INITIAL = fresh();
@@ -94,10 +94,11 @@ test('a run does not see what an earlier run has written to a constant', () => {
   expect(run(scenario).digest).toBe(run(scenario).digest);
 });
 
-test('a trace says that private fields are hidden, unless toJSON shows them', () => {
-  const hiddenIn = (style) => run(scenarioOf(style), { record: true }).trace.partlyHidden;
-  expect(hiddenIn(() => Object.assign(new Hidden(), { toJSON: undefined }))).toEqual(['b1', 'b2']);
-  expect(hiddenIn(() => new Hidden())).toBeUndefined();
+test('a trace has the private fields of an instance without toJSON', () => {
+  const style = () => Object.assign(new Hidden(), { toJSON: undefined });
+  const { trace } = run(scenarioOf(style), { record: true });
+  expect(trace.partlyHidden).toBeUndefined();
+  expect(Object.keys(new StateHistory(trace).at(0, trace.at.length))).toEqual(['data']);
 });
 
 test('a flow can change the state that its handler received', () => {
@@ -142,7 +143,7 @@ test('a copy has the same graph as that of structuredClone, and no object of the
   };
   const shapeOf = (root) =>
     objectsOf(root).map((one, _, all) => [one.constructor, childrenOf(one).map((child) => all.indexOf(child))]);
-  const copier = new PayloadCopier([], false);
+  const copier = new Copier();
   const graphs = fc.array(fc.tuple(fc.nat(3), fc.array(fc.nat())), { minLength: 1, maxLength: 60, size: 'max' });
   fc.assert(
     fc.property(graphs, (graph) => {
@@ -154,7 +155,7 @@ test('a copy has the same graph as that of structuredClone, and no object of the
           else if (one instanceof Set) one.add(child);
           else one[key] = child;
         }
-      const copy = copier.copy(objects[0]);
+      const copy = copier.copy(objects[0], 'cloned');
       expect(shapeOf(copy)).toEqual(shapeOf(structuredClone(objects[0])));
       expect(objectsOf(copy).some((one) => objects.includes(one))).toBe(false);
     }),

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { copyOf } from '../../sim/base/json.ts';
+import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { ms, s } from '../../sim/base/time.ts';
 import { Trace, type StatePatch } from '../../sim/trace/trace.ts';
 import { defineActor, defineModel } from '../../sim/world/actor.ts';

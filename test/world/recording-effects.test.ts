@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { Trace } from '../../sim/trace/trace.ts';
 import { run } from '../../sim/index.ts';
 import { defineModel } from '../../sim/world/actor.ts';
-import { Snapshots } from '../../sim/world/snapshots.ts';
+import { Snapshots } from '../../sim/base/values/snapshots.ts';
 import { WriteTracker } from '../../sim/world/write-tracker.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 import { ticking } from './ticking.ts';
@@ -83,7 +83,6 @@ test('a toJSON that samples, prints or throws does not affect its node, and gett
 
 test('a snapshot equals its value whatever the previous one was, and is reused if nothing has changed', () => {
   const world = newWorld();
-  world.node('n', { actor: { role: 'n', init: () => ({}) } });
   const { value } = fc.letrec((tie) => {
     const items = fc.array(tie('value'), { maxLength: 3 });
     const entries = fc.array(fc.tuple(fc.constantFrom('a', 'b'), tie('value')), { maxLength: 3 });
@@ -96,7 +95,7 @@ test('a snapshot equals its value whatever the previous one was, and is reused i
   });
   fc.assert(
     fc.property(fc.array(value, { minLength: 8 }), (values) => {
-      const snapshots = new Snapshots(world.nodes[0]);
+      const snapshots = new Snapshots({ guards: world.guards, isOmitted: () => false });
       const taken = [];
       for (const one of values) taken.push(snapshots.take(one, taken.at(-1)));
       expect(taken).toEqual(values);

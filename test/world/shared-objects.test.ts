@@ -2,11 +2,11 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import { always, crash, defineScenario, holds, run } from '../../sim/index.ts';
-import { isEngineObject } from '../../sim/world/guards/engine-objects.ts';
-import { PayloadCopier } from '../../sim/world/guards/payload-copier.ts';
-import { hasPrivateFields, isInstance } from '../../sim/world/guards/user-objects.ts';
+import { isEngineObject, EngineCopyRules } from '../../sim/world/guards/engine-objects.ts';
+import { isInstance, factsOf } from '../../sim/base/values/kinds.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 import { acceptingKeys } from '../../harness/load/accepting.ts';
+import { Copier } from '../../sim/base/values/copier.ts';
 
 class Box {
   constructor(inner) {
@@ -131,31 +131,30 @@ test('the plain data of any realm is no instance, and private fields are inherit
   const plain = [...runInNewContext('[{}, [], new Map(), new Set()]'), Object.create(null)];
   const instances = [new Box(), new (class extends Map {})(), new WeakMap()];
   expect([plain.some(isInstance), instances.every(isInstance)]).toEqual([false, true]);
-  expect([new (class extends Secret {})(), new Box()].map(hasPrivateFields)).toEqual([true, false]);
+  expect([new (class extends Secret {})(), new Box()].map((one) => factsOf(one).hasPrivateMembers)).toEqual([
+    true,
+    false,
+  ]);
 });
 
 test('a copier keeps the aliases of each payload, and nothing of an earlier one', () => {
-  const copier = new PayloadCopier([], false);
+  const copier = new Copier();
   for (const length of [60, 3, 23, 24, 25]) {
     const items = Array.from({ length }, (_, n) => ({ n }));
-    const [first, second] = [1, 2].map(() => copier.copy([...items, ...items]));
-    expect([first, new Set([...first, ...second, ...items]).size, copier.objects]).toEqual([
-      [...items, ...items],
-      3 * length,
-      length + 1,
-    ]);
+    const [first, second] = [1, 2].map(() => copier.copy([...items, ...items], 'cloned'));
+    expect([first, new Set([...first, ...second, ...items]).size]).toEqual([[...items, ...items], 3 * length]);
   }
-  const flagsAfter = (payload) => (copier.copy(payload), [copier.hasFunction, copier.hasPromise]);
+  const flagsAfter = (payload) => (copier.copy(payload, 'cloned'), [copier.hasFunction, copier.uncopied.length]);
   expect([[() => {}], new Map([[1, Promise.resolve()]]), {}].map(flagsAfter)).toEqual([
-    [true, false],
-    [false, true],
-    [false, false],
+    [true, 0],
+    [false, 1],
+    [false, 0],
   ]);
 });
 
 test('a record with an index, such as a log entry, is not taken for a node reference', () => {
   const ref = { index: 0, id: 'a' };
   const entry = { ...ref };
-  const copy = new PayloadCopier([{ ref }], false).copy([ref, entry]);
+  const copy = new Copier(new EngineCopyRules([{ ref }], false)).copy([ref, entry], 'cloned');
   expect([copy[0] === ref, copy[1] === entry]).toEqual([true, false]);
 });

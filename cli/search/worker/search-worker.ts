@@ -11,7 +11,7 @@ import {
   type Scenario,
   type SearchSpace,
 } from '../../../sim/internal.ts';
-import { isSameData } from '../../../sim/base/same-data.ts';
+import { isSameData } from '../../../sim/base/values/same-data.ts';
 import { LastingStateError } from '../../../sim/run/lasting-state.ts';
 import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import { reachingTheHost } from '../../../programs/node/realm/host-resources.ts';

@@ -113,7 +113,7 @@ export class ExploringEngine extends SessionEngine implements Service {
         shared.isReplaying = true;
       }
       const own = sequences.filter(({ load }) => load === log.machine);
-      return yield* replay(services, secretsOf(world).unmask(own), this.load);
+      return yield* replay(services, secretsOf(world).registry.unmask(own), this.load);
     }
     if (isOpenEnded(world)) {
       for (const { shared, load } of services) shared.until = Math.min(load.workload.until, OPEN_END);

@@ -7,9 +7,10 @@ import { accessTokenAmong } from '../sessions/credentials.ts';
 import { succeeded, type Exchange } from '../sessions/exchange.ts';
 import { headerAdvice, setting } from '../sessions/setting-text.ts';
 import type { Shared } from '../sessions/shared.ts';
-import { jsonOf, scalarsIn } from '../sessions/template.ts';
+import { scalarsIn } from '../sessions/template.ts';
 import { isByToken } from './remedies.ts';
 import type { Attempt } from './story.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 const MAX_FIELDS = 3;
 
@@ -20,11 +21,11 @@ function loginAt(table: Table | undefined, { auth, log, proven }: Shared): objec
   const named = others.find(({ path }) => table !== undefined && path.toLowerCase().includes(stem(table.name)));
   const route = (named ?? (usual && others[0]))?.route ?? (table && `POST <the login of ${table.name}>`);
   if (route === undefined) return undefined;
-  const sent = jsonOf(String(usual?.request.body));
+  const sent = parseJson(String(usual?.request.body));
   const fields = isRecord(sent) ? Object.keys(sent) : ['email', 'password'];
   // The catalogue never has the values of a column with secrets.
   const body = Object.fromEntries(fields.map((name) => [name, table?.seeds[0]?.[name] ?? `<${name}>`]));
-  const strings = scalarsIn(jsonOf(usual?.body ?? '')).map(([path, value]) => ({ path, value: String(value) }));
+  const strings = scalarsIn(parseJson(usual?.body ?? '')).map(([path, value]) => ({ path, value: String(value) }));
   const token = accessTokenAmong(strings)?.path;
   return { request: route, body, ...(token && { capture: { token } }) };
 }

@@ -1,7 +1,7 @@
 /** Parses the body of a recorded request. */
 import { parseExactly } from '../sessions/large-integers.ts';
 import type { HttpStepFile } from '../sessions/options.ts';
-import { jsonOf } from '../sessions/template.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 export type Body =
   | { readonly kind: 'json'; readonly data: unknown }
@@ -58,7 +58,7 @@ export function bodyOf(type: string, text: string, parameters: readonly Paramete
     return { kind: 'multipart', fields: fields.length > 0 ? fields : GUESSED_UPLOAD };
   }
   // Some clients send JSON with the type of a form or of plain text.
-  const data = /^\s*[[{]/.test(text) ? jsonOf(text, parseExactly) : undefined;
+  const data = /^\s*[[{]/.test(text) ? parseJson(text, parseExactly) : undefined;
   if (data !== undefined && isShallow(data)) return { kind: 'json', data };
   if (/x-www-form-urlencoded/i.test(type) && (text !== '' || parameters.length > 0)) {
     const encoded =

@@ -1,7 +1,7 @@
 /** Converts the requests of a recording to the `login` and `steps` of sessions. */
 import { isRecord } from '../../../sim/base/objects.ts';
-import { isCredential } from '../../secrets/request-values.ts';
-import type { Secret } from '../../secrets/values.ts';
+import { isCredential } from '../../../sim/secrets/request-values.ts';
+import type { Secret } from '../../../sim/secrets/values.ts';
 import { accessTokenAmong } from '../sessions/credentials.ts';
 import type { HttpRequestStep, HttpSessionOptions, HttpStep } from '../sessions/options.ts';
 import { routeOf } from '../sessions/step-resources.ts';

@@ -2,7 +2,7 @@
 import { groupBy } from '../../../sim/base/collections.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
 import { snakeCase } from '../../../sim/base/text.ts';
-import { SECRET_NAME } from '../../secrets/values.ts';
+import { SECRET_NAME } from '../../../sim/secrets/values.ts';
 import { LargeInteger } from '../sessions/large-integers.ts';
 import type { HttpRequestStep, HttpStepFile } from '../sessions/options.ts';
 import { percentDecoded } from '../sessions/template.ts';

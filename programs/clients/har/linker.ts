@@ -1,17 +1,18 @@
 /** Decides, request by request, which recorded values become placeholders, and where each placeholder gets its value. */
 import { snakeCase, UUID_PATTERN } from '../../../sim/base/text.ts';
-import { isCredential, isOpaque, isRequestKey } from '../../secrets/request-values.ts';
+import { isCredential, isOpaque, isRequestKey } from '../../../sim/secrets/request-values.ts';
 import { normalise, stem } from '../openapi/names.ts';
 import { SECRET } from '../sessions/mail.ts';
 import type { HttpMailStep } from '../sessions/options.ts';
 import { BUILT_IN_PLACEHOLDERS } from '../sessions/settings.ts';
-import { jsonOf, scalarsIn } from '../sessions/template.ts';
+import { scalarsIn } from '../sessions/template.ts';
 import { accountRoleOf, identityIn, identityPartOf, isEmail, isOtherAccount, type IdentityPart } from './accounts.ts';
 import { changesData, type Call } from './calls.ts';
 import { wordsOf, type Field } from './fields.ts';
 import { RecordedValues } from './recorded-values.ts';
 import { isKeyName, patternLike, UUID, variationOf, wordsIn } from './shapes.ts';
 import { Sources, type Source } from './sources.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 /** The parts of a step that linking adds. */
 export interface Additions {
@@ -144,7 +145,7 @@ export class Linker {
   /** Other users add to a list too, so an item is selected by a value that this session made up, if it has one. */
   private selectorOf({ trail, capture, call }: Source): string {
     if (trail === undefined || !trail.some((key) => typeof key === 'number')) return capture;
-    let data = jsonOf(call.response() ?? '');
+    let data = parseJson(call.response() ?? '');
     const keys = trail.map((key) => {
       data = (data as Record<string, unknown>)[key];
       const tests = (typeof key === 'number' ? scalarsIn(data) : []).flatMap(([path, value]) => {

@@ -1,5 +1,5 @@
 /** Finds a value in a page, such as a CSRF token in a form or an id in a link. */
-import { isCredential, isOpaque } from '../../secrets/request-values.ts';
+import { isCredential, isOpaque } from '../../../sim/secrets/request-values.ts';
 import { firstMatch } from '../sessions/template.ts';
 import type { Field } from './fields.ts';
 import { isKeyName } from './shapes.ts';

@@ -1,7 +1,7 @@
 /** Keeps secrets out of the steps of a recording, because repros store the steps and must restore them exactly. */
 import { snakeCase } from '../../../sim/base/text.ts';
-import { isCredential, isOpaque, secretsOfField } from '../../secrets/request-values.ts';
-import { SECRET_NAME, secretsOfValue, type Secret } from '../../secrets/values.ts';
+import { isCredential, isOpaque, secretsOfField } from '../../../sim/secrets/request-values.ts';
+import { SECRET_NAME, secretsOfValue, type Secret } from '../../../sim/secrets/values.ts';
 import { isLargeInteger } from '../sessions/large-integers.ts';
 import type { Field } from './fields.ts';
 import { UUID } from './shapes.ts';

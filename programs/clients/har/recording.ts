@@ -120,5 +120,5 @@ export function recordedSettings(
 /** Makes a run depend on the recording, and mask its credentials. */
 export function useRecording(world: World, { file, digest, secrets }: Recording): void {
   world.uses.set(file, digest);
-  secretsOf(world).addSecrets(secrets);
+  secretsOf(world).registry.add(secrets);
 }

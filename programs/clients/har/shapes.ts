@@ -1,6 +1,6 @@
 /** Classifies recorded values by their shape and their names. */
 import { snakeCase, UUID_PATTERN } from '../../../sim/base/text.ts';
-import { isOpaque, isRequestKey } from '../../secrets/request-values.ts';
+import { isOpaque, isRequestKey } from '../../../sim/secrets/request-values.ts';
 import { stem } from '../openapi/names.ts';
 import type { Field } from './fields.ts';
 

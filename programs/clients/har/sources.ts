@@ -3,15 +3,16 @@
  * text. A small number or a word also needs a fitting name, because `quantity: 1` is not the order with the id 1.
  */
 import { isRecord } from '../../../sim/base/objects.ts';
-import { isCredential, isOpaque } from '../../secrets/request-values.ts';
+import { isCredential, isOpaque } from '../../../sim/secrets/request-values.ts';
 import { isAccount, stem } from '../openapi/names.ts';
 import { LargeInteger, parseExactly } from '../sessions/large-integers.ts';
-import { jsonOf, percentDecoded } from '../sessions/template.ts';
+import { percentDecoded } from '../sessions/template.ts';
 import { accountRoleOf } from './accounts.ts';
 import { changesData, type Call } from './calls.ts';
 import { fieldsOf, type Field } from './fields.ts';
 import { patternInPage } from './pages.ts';
 import { isKeyName, kindsIn, wordsIn } from './shapes.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 /** A value in a response. */
 export interface Source {
@@ -119,7 +120,7 @@ function sourcesInJson(call: Call): Source[] {
   };
   const text = call.response() ?? '';
   // A response may be only an id or a token.
-  visit(jsonOf(text, parseExactly) ?? (/^[^\s<]{1,4000}$/.test(text) ? text : undefined), [], 'id', ofRoute);
+  visit(parseJson(text, parseExactly) ?? (/^[^\s<]{1,4000}$/.test(text) ? text : undefined), [], 'id', ofRoute);
   return found;
 }
 
@@ -209,7 +210,7 @@ export class Sources {
       known.set(meaning, source);
     }
     const text = call.response() ?? '';
-    if (text !== '' && jsonOf(text) === undefined) this.pages.push(call);
+    if (text !== '' && parseJson(text) === undefined) this.pages.push(call);
   }
 
   /** Whether a response has offered the value, so that the user has probably chosen it and not made it up. */

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { checkOptions, ConfigError, type Invocation, type OptionFields } from '../../../sim/index.ts';
 import type { World } from '../../../sim/internal.ts';
 import { plain, type Ending } from '../../os/base/recorder.ts';
-import { credentialMasker, maskingErrors } from '../../secrets/load-credentials.ts';
+import { maskingErrors } from '../../../sim/secrets/credentials.ts';
 import { guarded } from './generator.ts';
 import { Channel, framed, STATUSES } from './grpc-channel.ts';
 import { routeTo } from './instances.ts';
@@ -12,6 +12,7 @@ import { checkFunctions, checkTls, generatorFrom, headersOf, LOAD_OPTIONS, mixOf
 import type { CallSource, LoadGenerator, LoadOptions, LoadRequests, LoadTlsOptions } from './options.ts';
 import { methodNamed, rawMethod, readProto, type GrpcMethod, type Proto } from './proto.ts';
 import { pathFrom } from '../../os/base/host-paths.ts';
+import { credentialMasker } from '../../../sim/secrets/registry.ts';
 
 /** A request of `grpcLoad`. */
 export interface GrpcLoadRequest {

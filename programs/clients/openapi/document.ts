@@ -7,9 +7,9 @@ import { asHost } from '../../os/base/as-host.ts';
 import type { Fields } from './api.ts';
 import { referMapping, tagVariants } from './discriminators.ts';
 import { encodeSegment } from './encode.ts';
-import { parseJson } from './json/fields.ts';
 import { libraries } from './load-libraries.ts';
 import { asFields, asList } from './schema.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 export interface DocumentOptions {
   /** The file's path or URL, for errors and relative references. */
@@ -17,8 +17,6 @@ export interface DocumentOptions {
   /** Reads a referenced file. Without it, references to other files stay unresolved. */
   readonly readFile?: (path: string) => string;
 }
-
-export { parseJson };
 
 const MAX_NESTING = 200;
 const MAX_CHAIN = 100;

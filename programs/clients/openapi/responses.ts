@@ -1,5 +1,5 @@
 /** Reads the body of a response. */
-import { parseJson } from './document.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 /** Keeps 64-bit ids as strings, because rounding one would denote another resource. */
 export function parseResponse(text: string): unknown {

@@ -10,8 +10,9 @@ import { omittingOptionalFields } from './optional-fields.ts';
 import { generated, isIndefinite, SECOND, type Session } from './session.ts';
 import { correctSignUp, useMailDomain } from './sign-up-rules.ts';
 import type { Task } from './task.ts';
-import { jsonOf, scalarsIn } from './template.ts';
+import { scalarsIn } from './template.ts';
 import { nextUserRole, userRolesOf } from './user-roles.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 /** Returns the alternative sets of fixed fields for an operation, the most likely first. */
 type Variants = (operation: ApiOperation) => readonly Fields[];
@@ -166,7 +167,7 @@ export class Account {
       identity[key as keyof typeof identity] = value;
       values.set(key, value);
     }
-    const scalars = scalarsIn(jsonOf(exchange?.body ?? ''));
+    const scalars = scalarsIn(parseJson(exchange?.body ?? ''));
     this.userId = scalars.find(([path]) => /^(data\.)?(user[._]?)?id$/i.test(path))?.[1];
     return exchange;
   }

@@ -2,7 +2,8 @@
 import type { ApiSecurity } from '../openapi/api.ts';
 import { libraries } from '../openapi/load-libraries.ts';
 import type { Exchange } from './exchange.ts';
-import { jsonOf, percentDecoded, scalarsIn } from './template.ts';
+import { percentDecoded, scalarsIn } from './template.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 interface Cookie {
   readonly name: string;
@@ -108,8 +109,9 @@ export class Credentials {
 
   /** Keeps the tokens in the response to a login. Returns whether it has a token or sets a cookie. */
   takeTokens({ headers = {}, body }: Exchange): boolean {
-    const strings = [...scalarsIn(jsonOf(body) ?? body.trim()), ...Object.entries(headers)].flatMap(([path, value]) =>
-      typeof value === 'string' && value !== '' ? [{ path, value: value.replace(/^(Bearer|Token|JWT) /i, '') }] : [],
+    const strings = [...scalarsIn(parseJson(body) ?? body.trim()), ...Object.entries(headers)].flatMap(
+      ([path, value]) =>
+        typeof value === 'string' && value !== '' ? [{ path, value: value.replace(/^(Bearer|Token|JWT) /i, '') }] : [],
     );
     const found = accessTokenAmong(strings);
     this.token = found?.value ?? this.token;

@@ -1,6 +1,6 @@
 /** Recognises GraphQL over HTTP, where the method, the path and the status say nothing about an operation. */
 import { isRecord } from '../../../sim/base/objects.ts';
-import { jsonOf } from './template.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 export interface GraphqlOperation {
   readonly kind: 'query' | 'mutation';
@@ -60,7 +60,7 @@ function operationOf(message: unknown): GraphqlOperation | undefined {
 /** Returns the operation in a request's body, which is JSON data or text, or else in the query of its path. */
 export function graphqlOperationIn(path: string, body: unknown): GraphqlOperation | undefined {
   const parameters = Object.fromEntries(new URLSearchParams(/\?(.*)/.exec(path)?.[1]));
-  const message = typeof body === 'string' ? (jsonOf(body) ?? { query: body }) : (body ?? parameters);
+  const message = typeof body === 'string' ? (parseJson(body) ?? { query: body }) : (body ?? parameters);
   const batch = [message].flat().map(operationOf);
   if (batch.length === 0 || !batch.every((one) => one !== undefined)) return undefined;
   return {
@@ -72,5 +72,5 @@ export function graphqlOperationIn(path: string, body: unknown): GraphqlOperatio
 /** Returns the `errors` of a response, or of a batch of responses. */
 export const graphqlErrorsIn = (body: string): unknown[] =>
   body.includes('"errors"')
-    ? [jsonOf(body)].flat().flatMap((one) => (isRecord(one) && Array.isArray(one['errors']) ? one['errors'] : []))
+    ? [parseJson(body)].flat().flatMap((one) => (isRecord(one) && Array.isArray(one['errors']) ? one['errors'] : []))
     : [];

@@ -30,7 +30,7 @@ export function addDiscovered(shared: Shared): void {
   const stored = plan?.['discovered'] ?? asFields(asList(plan?.['sequences'] ?? world.sequences)[0]).discovered;
   shared.discovered =
     discovery?.findRoutes(shared.api, settings.explore) ??
-    secretsOf(world).unmask(asFields(asFields(stored)[log.machine]));
+    secretsOf(world).registry.unmask(asFields(asFields(stored)[log.machine]));
   // A document that was stated and not found stays a problem.
   if (shared.api === undefined && settings.openapi !== true) return;
   const documented = shared.api?.operations.length ?? 0;

@@ -14,10 +14,11 @@ import type { Session } from './session.ts';
 import { headerAdvice, setting } from './setting-text.ts';
 import type { Shared } from './shared.ts';
 import { apiRoutesOf, routeOf } from './step-resources.ts';
-import { jsonOf, placeholdersIn, scalarsIn } from './template.ts';
+import { placeholdersIn, scalarsIn } from './template.ts';
 import { whyUnreachable } from './unreachable.ts';
 import { unusedSettings } from './unused-settings.ts';
 import { writeRoutesOf } from './writes.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 /** A fault after this time, in microseconds, does not explain why a service has not started. */
 const START_UP = 8_000_000;
@@ -27,7 +28,7 @@ const BOILERPLATE = /(^|\.)(time\w*|date|url|path|instance|method|status\w*|stac
 /** Returns the words of an error response. */
 export function messageIn(body: string): string {
   const ofGraphql = graphqlErrorsIn(body).flatMap((one) => (isRecord(one) && one['message']) || []);
-  const data = ofGraphql.length > 0 ? ofGraphql : jsonOf(body);
+  const data = ofGraphql.length > 0 ? ofGraphql : parseJson(body);
   const parts = scalarsIn(data ?? body.replace(/<(head|style|script)\b[^]*?<\/\1>|<[^<>]*>/gi, ' '))
     .filter(([path, value]) => typeof value === 'string' && !BOILERPLATE.test(path))
     .map(([path, value]) => `${/^errors\.([a-z]\w*)/i.exec(path)?.[1] ?? ''} ${value as string}`.trim());

@@ -3,6 +3,7 @@ import { isRecord } from '../../../sim/base/objects.ts';
 import { KeyedRandom } from '../../../sim/index.ts';
 import type { Exchange } from './exchange.ts';
 import { isLargeInteger, LargeInteger, parseExactly, stringifyExactly } from './large-integers.ts';
+import { parseJson } from '../../../sim/base/values/json-text.ts';
 
 export type Values = ReadonlyMap<string, unknown>;
 
@@ -50,14 +51,6 @@ export function fill(template: unknown, values: Values): unknown {
   if (Array.isArray(template)) return template.map((one) => fill(one, values));
   if (!isRecord(template) || 'toJSON' in template) return template;
   return Object.fromEntries(Object.entries(template).map(([key, one]) => [fillText(key, values), fill(one, values)]));
-}
-
-export function jsonOf(text: string, parse: (text: string) => unknown = JSON.parse): unknown {
-  try {
-    return /^\s*[[{"\d]/.test(text) ? parse(text) : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns the scalars near the top of a JSON value, each with its dotted path. */
@@ -110,7 +103,9 @@ export function capture(
   const read = (): unknown => {
     if (source.startsWith('header:')) return headers?.[source.slice(7).trim().toLowerCase()];
     if (source.startsWith('cookie:')) return cookie(source.slice(7).trim());
-    return source === '' && pattern !== undefined ? body : valueAt(jsonOf(body, parseExactly) ?? body, source, values);
+    return source === '' && pattern !== undefined
+      ? body
+      : valueAt(parseJson(body, parseExactly) ?? body, source, values);
   };
   const value = read();
   return pattern === undefined || value === undefined ? value : firstMatch(pattern, textOf(value));

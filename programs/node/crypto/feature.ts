@@ -1,6 +1,6 @@
 /** Node's own `crypto` and Web Crypto, on a deterministic binding. */
 import { clearOpenSslErrors } from '../../os/tls/openssl-errors.ts';
-import { bindingOf, modulesBelow } from '../realm/internals.ts';
+import { bindingOf } from '../realm/internals.ts';
 import { replaceMethod } from '../realm/replace.ts';
 import { sharedModule } from '../realm/turn.ts';
 import { lazyGlobal, type Exports, type Feature, type Thread } from '../runtime/thread.ts';
@@ -8,15 +8,7 @@ import { refusal } from '../runtime/unsupported.ts';
 import { cryptoBinding, setFips } from './binding.ts';
 import type { CryptoHost } from './jobs.ts';
 
-/**
- * These modules start no job and stay shared. Native code, `util.types` and `structuredClone` know only one set of key
- * and certificate classes.
- */
-const SHARED = /\/(keys|x509|util|webidl|hashnames)$/;
-
 const KEYS = 'internal/crypto/keys';
-
-let fresh: readonly string[] | undefined;
 
 /** The module `crypto` defines a property on its constants, so each thread needs a copy of them. */
 function constantsBinding(): object {
@@ -47,7 +39,6 @@ function keysWithoutStores(): Exports {
 }
 
 export const cryptoModules = (thread: CryptoHost): Feature => ({
-  fresh: (fresh ??= ['crypto', ...modulesBelow('internal/crypto/').filter((id) => !SHARED.test(id))]),
   bindings: {
     crypto() {
       clearOpenSslErrors();

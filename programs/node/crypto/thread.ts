@@ -5,6 +5,7 @@ import { serveCalls } from '../../os/base/blocking-calls.ts';
 import { makeLibrary } from '../library/library.ts';
 import { cryptoModules } from './feature.ts';
 import type { CryptoHost } from './jobs.ts';
+import { SHARED_MODULES } from '../library/shared.ts';
 
 type Callable = (...args: unknown[]) => unknown;
 
@@ -20,7 +21,9 @@ const host: CryptoHost = {
     queueMicrotask(job.done);
   },
 };
-const { load } = makeLibrary(process, [cryptoModules(host)]);
+/** No program runs in this thread, so only the modules of `crypto` need their own copy. */
+const isHosts = (id: string): boolean => SHARED_MODULES.has(id) || !/^(internal\/)?crypto(\/|$)/.test(id);
+const { load } = makeLibrary(process, [cryptoModules(host)], isHosts);
 
 function failureOf(error: unknown): CryptoFailure {
   const { name, message, code } = error as Error & { readonly code?: unknown };

@@ -1,7 +1,6 @@
 /** Node's `fs`, which runs on the machine's simulated file system. */
 import type * as buffer from 'node:buffer';
 import type * as fs from 'node:fs';
-import { wordList } from '../../../sim/base/word-list.ts';
 import { replaceMethod } from '../realm/replace.ts';
 import type { Feature, ProcessServices, Thread } from '../runtime/thread.ts';
 import { fsBinding } from './binding.ts';
@@ -11,14 +10,6 @@ import type { Files } from '../../os/files/disk.ts';
 import { attempt, Errno, type Path } from '../../os/files/errno.ts';
 import { SystemCalls } from '../../os/files/system-calls.ts';
 import { eventBinding } from './watchers.ts';
-
-const INTERNAL = 'cp/cp cp/cp-sync dir glob promises read/context recursive_watch rimraf streams utils watchers';
-const FRESH = [
-  ...wordList('fs fs/promises internal/fs/sync_write_stream internal/streams/fast-utf8-stream'),
-  ...INTERNAL.split(' ').map((name) => `internal/fs/${name}`),
-  // It resolves against the working directory.
-  ...wordList('path path/posix path/win32'),
-];
 
 /** Other features reach the file system through this binding, which Node does not have. */
 const SYSTEM_CALLS = 'orrery_files';
@@ -40,7 +31,6 @@ function newSystemCalls(thread: Thread, { volume }: Files): SystemCalls {
 }
 
 export const filesFeature = (thread: Thread, files: Files): Feature => ({
-  fresh: FRESH,
   bindings: {
     [SYSTEM_CALLS]: () => newSystemCalls(thread, files),
     fs: () => fsBinding(thread, systemCallsOf(thread)),

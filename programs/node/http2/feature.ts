@@ -11,8 +11,6 @@ import { FilePipe } from './file-pipe.ts';
 import { Http2SessionHandle } from './session-handle.ts';
 import { Http2StreamHandle } from './stream-handle.ts';
 
-const FRESH = ['http2', 'internal/http2/core', 'internal/http2/compat', 'internal/http2/util'];
-
 function http2Binding(thread: Thread): object {
   const buffers = new Buffers();
   const callbacks = {} as Callbacks;
@@ -34,7 +32,6 @@ function http2Binding(thread: Thread): object {
 }
 
 export const http2Feature = (thread: Thread): Feature => ({
-  fresh: FRESH,
   bindings: {
     http2: () => http2Binding(thread),
     stream_pipe: () => ({ StreamPipe: FilePipe.bind(undefined, thread) }),

@@ -47,7 +47,6 @@ export function buffersFeature(thread: Thread): Feature {
     return Object.defineProperty(own, 'File', { get: file, enumerable: true });
   };
   return {
-    fresh: ['internal/file'],
     modules: { buffer: exports },
     install() {
       viewOf(thread).allocators = allocatorsOf(thread);

@@ -63,6 +63,5 @@ function contextifyBinding(thread: Thread): object {
 }
 
 export const contextsFeature = (thread: Thread): Feature => ({
-  fresh: ['vm'],
   bindings: { contextify: () => contextifyBinding(thread) },
 });

@@ -1,5 +1,4 @@
 /** The parts of Node's library that hold state, or that would use the host's timers if they were shared. */
-import { wordList } from '../../../sim/base/word-list.ts';
 import { evaluateModule } from '../library/library.ts';
 import { delegateGlobalsOf } from '../realm/globals.ts';
 import { callingFile } from '../realm/stack-traces.ts';
@@ -9,12 +8,6 @@ import { refusal } from '../runtime/unsupported.ts';
 import { asyncHooksFeature } from './async-hooks.ts';
 import { buffersFeature } from './buffers.ts';
 import { contextsFeature } from './contexts.ts';
-
-const FRESH = wordList(`
-  diagnostics_channel util sys url stream/web internal/webstreams/compression readline readline/promises
-  internal/readline/interface internal/readline/emitKeypressEvents internal/streams/fast-utf8-stream
-  internal/util/debounce internal/util/throttle
-`);
 
 /** The exports of `internal/util` that remember their warnings, or depend on garbage collection or the system. */
 const STATEFUL = /deprecat|^emitExperimentalWarning$|^WeakReference$|^is(?:Windows|MacOS)$|Signal/i;
@@ -54,7 +47,6 @@ function testRunner(): unknown {
 }
 
 const libraryFeature = (thread: Thread): Feature => ({
-  fresh: FRESH,
   bindings: { diagnostics_channel: channelsBinding },
   modules: { 'internal/util': () => internalUtil(thread), punycode: () => punycode(thread), test: testRunner },
   install() {

@@ -1,8 +1,8 @@
 /**
  * Evaluates Node's own JavaScript library for one machine, on simulated bindings.
  *
- * Modules with side effects (timers, net, dns, http, zlib, fetch) are evaluated separately for each machine, from the
- * sources inside the running Node. Pure modules (events, streams, buffers) are shared.
+ * Modules are evaluated separately for each machine, from the sources inside the running Node. Only the pure ones in
+ * shared.ts, such as events and streams, are shared.
  */
 import { compileFunction } from 'node:vm';
 import { KeptRef, SilentRegistry } from '../realm/deterministic-builtins.ts';
@@ -13,6 +13,7 @@ import { bindingOf, primordials } from '../realm/internals.ts';
 import type { Exports, Feature, Library } from '../runtime/thread.ts';
 import { REFUSED, refusedModule } from '../runtime/unsupported.ts';
 import { asHost } from '../../os/base/as-host.ts';
+import { SHARED_MODULES, sharedBinding } from './shared.ts';
 
 const PARAMETERS = ['exports', 'require', 'module', 'process', 'internalBinding', 'primordials'];
 
@@ -35,10 +36,15 @@ interface Compiled {
 /** Each module is compiled to one function, which is called once per thread. */
 const compiled = new Map<string, Compiled>();
 
+let natives: Readonly<Record<string, string>> | undefined;
+
+/** Returns the sources of Node's modules. The binding creates a new object for each read. */
+const sources = (): Readonly<Record<string, string>> =>
+  (natives ??= bindingOf<{ readonly natives: Readonly<Record<string, string>> }>('builtins').natives);
+
 /** All copies of a module get the same symbols, because V8 can only optimise accesses that always use the same key. */
 function compile(id: string): Compiled {
-  const { natives } = bindingOf<{ readonly natives: Readonly<Record<string, string>> }>('builtins');
-  const wrapper = compileFunction(natives[id] as string, PARAMETERS, { filename: `node:${id}` }) as Wrapper;
+  const wrapper = compileFunction(sources()[id] as string, PARAMETERS, { filename: `node:${id}` }) as Wrapper;
   const value = (description?: string): symbol => {
     if (module.used === undefined) return Symbol(description);
     const known = (module.symbols[module.used++] ??= Symbol(description));
@@ -108,16 +114,19 @@ export interface NodeLibrary {
 }
 
 /** If several features provide the same module or binding, the last one wins. */
-export function makeLibrary(process: object, features: readonly Feature[]): NodeLibrary {
+export function makeLibrary(
+  process: object,
+  features: readonly Feature[],
+  isHosts = (id: string): boolean => SHARED_MODULES.has(id),
+): NodeLibrary {
   const merged = <K extends 'bindings' | 'modules'>(key: K): NonNullable<Feature[K]> =>
     Object.assign(Object.create(null), ...features.map((feature) => feature[key])) as NonNullable<Feature[K]>;
   const bindings = merged('bindings');
   const modules = merged('modules');
-  const fresh = new Set(features.flatMap((feature) => feature.fresh ?? []));
   const bound = new Map<string, object>();
   const cache = new Map<string, { exports: Exports }>();
   const binding = (name: string): object => {
-    if (!bound.has(name)) bound.set(name, bindings[name]?.() ?? bindingOf(name));
+    if (!bound.has(name)) bound.set(name, bindings[name]?.() ?? sharedBinding(name));
     return bound.get(name) as object;
   };
   const ready = (id: string): unknown => {
@@ -127,9 +136,9 @@ export function makeLibrary(process: object, features: readonly Feature[]): Node
   };
   const load = (request: string): Exports => {
     const id = request.startsWith('node:') ? request.slice('node:'.length) : request;
-    const known = cache.get(id);
-    if (known !== undefined) return known.exports;
-    const isFresh = fresh.has(id) && modules[id] === undefined;
+    const cached = cache.get(id);
+    if (cached !== undefined) return cached.exports;
+    const isFresh = modules[id] === undefined && REFUSED[id] === undefined && !isHosts(id) && id in sources();
     const module = { exports: (isFresh ? {} : ready(id)) as Exports, id, loaded: false };
     cache.set(id, module);
     if (!isFresh) return module.exports;

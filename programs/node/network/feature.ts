@@ -1,5 +1,4 @@
 /** Node's `net`, `dgram`, `dns`, `http` and `fetch`. */
-import { wordList } from '../../../sim/base/word-list.ts';
 import { reusableModule } from '../library/reusable.ts';
 import { modulesBelow } from '../realm/internals.ts';
 import { noteFetch } from '../runtime/probes.ts';
@@ -14,16 +13,9 @@ import { streamBinding } from './stream-handle.ts';
 import { tcpBinding } from './tcp-binding.ts';
 import { udpBinding } from './udp-binding.ts';
 
-const FRESH = wordList(`
-  internal/stream_base_commons net internal/js_stream_socket dgram internal/dgram dns dns/promises internal/dns/utils
-  internal/dns/promises internal/dns/callback_resolver internal/http http _http_agent _http_client _http_common
-  _http_outgoing _http_server internal/deps/undici/undici
-`);
-
 /** Later releases of Node 26 have moved the `_http_` modules to this folder, and keep their names as aliases. */
 const MOVED = 'internal/http/';
 
-let fresh: readonly string[] | undefined;
 let incomingMessages: ((thread: Thread) => Exports) | undefined;
 
 function incomingOf(thread: Thread): Exports {
@@ -48,7 +40,6 @@ export function networkFeature(thread: Thread, stack: NetworkStack): Feature {
   let shared: Sockets | undefined;
   const sockets = (): Sockets => (shared ??= new Sockets(thread, stack));
   return {
-    fresh: (fresh ??= [...FRESH, ...modulesBelow(MOVED)]),
     modules: { _http_incoming: () => incomingOf(thread) },
     bindings: {
       // Node does not have this binding. It lets other features list the open handles.

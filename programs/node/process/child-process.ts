@@ -105,6 +105,5 @@ function makeCluster(thread: Thread): object {
 }
 
 export const childProcessFeature = (thread: Thread): Feature => ({
-  fresh: ['child_process'],
   modules: { 'internal/child_process': () => childProcessInternals(thread), cluster: () => makeCluster(thread) },
 });

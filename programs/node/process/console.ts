@@ -1,18 +1,11 @@
 /** Node's own `console` and `tty`, on a thread's streams, clock and environment. */
-import { wordList } from '../../../sim/base/word-list.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 import { ttyBinding } from './stdio.ts';
-
-const FRESH = wordList(`
-  console internal/console/global internal/console/constructor internal/util/debuglog internal/util/colors tty
-  internal/tty
-`);
 
 /** These methods only have an effect in a debugger. */
 const FOR_INSPECTOR = ['profile', 'profileEnd', 'timeStamp'];
 
 export const consoleFeature = (thread: Thread): Feature => ({
-  fresh: FRESH,
   bindings: { tty_wrap: ttyBinding },
   loaded: {
     'internal/util/debuglog': ({ initializeDebugEnv }) =>

@@ -1,5 +1,4 @@
 /** The `process` object, timers, the console, `os`, `perf_hooks`, `v8`, `zlib`, `child_process` and `cluster`. */
-import { modulesBelow } from '../realm/internals.ts';
 import { drainer } from '../realm/turn.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 import { ABORT_MODULE, delegateAbortSignalAny, ownWebidl, WEBIDL_MODULE } from './abort-signal.ts';
@@ -9,7 +8,7 @@ import { flagsFeature } from './flags.ts';
 import { credentialsBinding, methodsBinding } from './methods-binding.ts';
 import { osBinding } from './os.ts';
 import { performanceFeature } from './performance.ts';
-import { installProcess, PROCESS_MODULES } from './process.ts';
+import { installProcess } from './process.ts';
 import { timersBinding, type TimerCallbacks } from './timers-binding.ts';
 import { makeV8 } from './v8.ts';
 import { zlibBinding } from './zlib-binding.ts';
@@ -20,7 +19,6 @@ export { makeProcess as processObjectOf } from './process.ts';
 const FROM_TIMERS = ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'clearImmediate'];
 
 const processFeature = (thread: Thread): Feature => ({
-  fresh: [...PROCESS_MODULES, 'os'],
   bindings: {
     process_methods: () => methodsBinding(thread),
     credentials: () => credentialsBinding(thread),
@@ -43,7 +41,6 @@ function timersFeature(thread: Thread): Feature {
   const timers = timersBinding(thread);
   delegateAbortSignalAny();
   return {
-    fresh: ['timers', 'internal/timers', 'timers/promises', ABORT_MODULE],
     modules: { [WEBIDL_MODULE]: ownWebidl },
     bindings: { timers: () => timers.binding },
     install() {
@@ -57,11 +54,8 @@ function timersFeature(thread: Thread): Feature {
   };
 }
 
-let zlibModules: readonly string[] | undefined;
-
 const zlibFeature = (thread: Thread): Feature => ({
   // ZIP archives use files and the clock.
-  fresh: (zlibModules ??= ['zlib', ...modulesBelow('internal/zip')]),
   bindings: { zlib: () => zlibBinding(thread) },
 });
 

@@ -44,7 +44,6 @@ function valueOf(flags: readonly string[], name: string, usual: boolean | number
 
 /** Node's own module is evaluated again, because it also reads NODE_TLS_REJECT_UNAUTHORIZED. */
 export const flagsFeature = (thread: Thread): Feature => ({
-  fresh: ['internal/options'],
   loaded: {
     'internal/options'(exports) {
       const { getOptionValue } = sharedModule('internal/options') as { getOptionValue: (name: string) => unknown };

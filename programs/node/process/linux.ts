@@ -36,7 +36,6 @@ function internalUrl(): Exports {
 }
 
 export const linuxFeature = (): Feature => ({
-  fresh: ['constants'],
   bindings: { constants: constantsBinding, uv: () => ({ ...bindingOf('uv'), ...UV_CONSTANTS }) },
   modules: { 'internal/url': internalUrl },
 });

@@ -1,14 +1,9 @@
 /** Node's own `perf_hooks` and `performance`, on the machine's clock. */
-import { wordList } from '../../../sim/base/word-list.ts';
 import type { Task } from '../../os/base/event-loop.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 import { timeHistograms } from '../realm/shared-modules.ts';
 
-const PARTS = wordList(`
-  utils performance performance_entry observe usertiming resource_timing nodetiming timerify event_loop_delay
-  event_loop_utilization
-`);
 const CLASSES = ['', 'Entry', 'Mark', 'Measure', 'Observer', 'ObserverEntryList', 'ResourceTiming'];
 
 interface Histogram {
@@ -132,7 +127,6 @@ export function performanceFeature(thread: Thread): Feature {
   const now = (): number => (thread.readClock() - origin.monotonic) / 1_000;
   type Utilization = { readonly idle: number } | undefined;
   return {
-    fresh: ['perf_hooks', 'internal/histogram', ...PARTS.map((name) => `internal/perf/${name}`)],
     bindings: { performance: () => performanceBinding(thread, origin, now) },
     loaded: {
       'internal/histogram': timeHistograms,

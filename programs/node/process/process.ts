@@ -20,15 +20,6 @@ const PER_THREAD = 'internal/process/per_thread';
 const OF_MAIN_THREAD = 'internal/bootstrap/switches/does_own_process_state';
 const OF_WORKER = 'internal/bootstrap/switches/does_not_own_process_state';
 
-/** The modules of Node that fill in a `process` object. */
-export const PROCESS_MODULES: readonly string[] = [
-  PER_THREAD,
-  OF_MAIN_THREAD,
-  OF_WORKER,
-  'internal/process/warning',
-  'internal/process/finalization',
-];
-
 /** Creates the object with its data. Node's library is not available yet, so `installProcess` adds the methods. */
 export function makeProcess(thread: Thread): ProcessObject {
   // Client libraries check this class name to detect Node.

@@ -10,7 +10,8 @@ import { replaceMethod } from './replace.ts';
 import { redirectSharedModules } from './shared-modules.ts';
 import { filterStackTraces } from './stack-traces.ts';
 import { currentMachine, currentView } from './turn.ts';
-import { localizeDates, VirtualDate } from './virtual-date.ts';
+import { VirtualDate } from './virtual-date.ts';
+import { guardHostIo } from './host-io.ts';
 
 /** The built-ins of a context that would reveal the host. */
 export type BuiltIns = Pick<typeof globalThis, 'Date' | 'Math' | 'Intl' | 'Number' | 'BigInt' | 'String' | 'Atomics'>;
@@ -18,7 +19,6 @@ export type BuiltIns = Pick<typeof globalThis, 'Date' | 'Math' | 'Intl' | 'Numbe
 /** Gives the built-ins of a context the random numbers, time zone, locale and threads of the current machine. */
 export function adaptBuiltIns(builtIns: BuiltIns, date: DateConstructor): void {
   builtIns.Date.prototype.constructor = date;
-  localizeDates(builtIns.Date.prototype);
   localize(builtIns);
   replaceMethod(builtIns.Math, 'random', (random) => () => currentMachine()?.random() ?? random());
   for (const name of ['wait', 'waitAsync', 'notify'])
@@ -38,6 +38,7 @@ export function replaceHostOnly(): void {
   replaceCollection();
   replaceCompilation();
   redirectSharedModules();
+  guardHostIo();
   filterStackTraces();
   takeErrors();
   // V8's compilation cache would keep every ES module of every run alive, and its machine with it. The entries are

@@ -4,15 +4,16 @@
  */
 import { valueAt } from '../../../sim/base/collections.ts';
 import { currentView } from './turn.ts';
+import { UTC, type Zone } from '../../../sim/base/local-functions.ts';
 
 const HostFormat = Intl.DateTimeFormat;
 const DAY = 86_400_000;
 const MAX_TIME = 8.64e15;
 const MAX_CACHED = 4_096;
 
-export class TimeZone {
+class TimeZone implements Zone {
   readonly name: string;
-  private readonly offsets: Intl.DateTimeFormat | undefined;
+  private readonly offsets: Intl.DateTimeFormat;
   private names: Intl.DateTimeFormat | undefined;
   /** The offset at the start of each day, by its number. */
   private readonly daily = new Map<number, number>();
@@ -20,12 +21,11 @@ export class TimeZone {
   /** Throws a RangeError for an unknown name. */
   constructor(name: string) {
     this.name = name;
-    if (name !== 'UTC') this.offsets = new HostFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
+    this.offsets = new HostFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
   }
 
-  /** Returns local time minus UTC at an instant, in milliseconds. */
   offsetAt(time: number): number {
-    if (this.offsets === undefined || Number.isNaN(time)) return 0;
+    if (Number.isNaN(time)) return 0;
     const day = Math.floor(time / DAY);
     const first = this.offsetOnDay(day);
     return first === this.offsetOnDay(day + 1) ? first : this.lookUp(time);
@@ -39,9 +39,7 @@ export class TimeZone {
     return local - (this.offsetAt(local - after) === after ? after : before);
   }
 
-  /** Returns a name such as "Central European Summer Time". */
   longName(time: number): string {
-    if (this.offsets === undefined) return 'Coordinated Universal Time';
     this.names ??= new HostFormat('en-US', { timeZone: this.name, timeZoneName: 'long' });
     return this.names.formatToParts(time).find(({ type }) => type === 'timeZoneName')?.value ?? '';
   }
@@ -52,7 +50,7 @@ export class TimeZone {
   }
 
   private lookUp(time: number): number {
-    const text = this.offsets?.format(Math.max(-MAX_TIME, Math.min(MAX_TIME, time))) ?? '';
+    const text = this.offsets.format(Math.max(-MAX_TIME, Math.min(MAX_TIME, time)));
     const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+−-])(\d+):(\d+)(?::(\d+))?/.exec(text) ?? [];
     return (sign === '+' ? 1_000 : -1_000) * (Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds)) + 0;
   }
@@ -64,15 +62,11 @@ export const currentEnvironment = (): Readonly<Record<string, string | undefined
   return process === undefined ? undefined : (process.env ?? {});
 };
 
-const UTC = new TimeZone('UTC');
-const zones = new Map<string, TimeZone>();
+const zones = new Map<string, Zone>();
 
-/** Returns the time zone that `TZ` names, or undefined for host code. As in Node, an unknown name means UTC. */
-export function currentZone(): TimeZone | undefined {
-  const env = currentEnvironment();
-  if (env === undefined) return undefined;
-  const name = env['TZ'];
-  if (name === undefined) return UTC;
+/** Returns the time zone that a value of `TZ` names. As in Node, an unknown name means UTC. */
+export function zoneNamed(name = 'UTC'): Zone {
+  if (name === 'UTC') return UTC;
   let zone = zones.get(name);
   if (zone !== undefined) return zone;
   try {

@@ -106,8 +106,6 @@ export interface FileHook {
 
 /** One part of Node, as a thread provides it. Everything is created on first use. */
 export interface Feature {
-  /** Node's modules that each thread evaluates for itself, because they use a replaced binding or hold state. */
-  readonly fresh?: readonly string[];
   /** The replacements of Node's native bindings, by name. */
   readonly bindings?: Readonly<Record<string, () => object>>;
   /** The replacements of whole modules, for the program and for Node's library. */
@@ -116,7 +114,7 @@ export interface Feature {
   readonly packages?: Readonly<Record<string, () => unknown>>;
   /** The replacements of native addons, by file name, such as `addon.node`. The file need not exist. */
   readonly addons?: Readonly<Record<string, () => unknown>>;
-  /** Functions that adjust a fresh module after it has been evaluated, by module. */
+  /** Functions that adjust a thread's own module after it has been evaluated, by module. */
   readonly loaded?: Readonly<Record<string, (exports: Record<string, unknown>) => void>>;
   readonly files?: readonly FileHook[];
   /** Runs in the thread's first turn, before the program. It defines globals, for example. */

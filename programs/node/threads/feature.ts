@@ -47,7 +47,6 @@ const structuredCloneOf = (thread: Thread): unknown =>
   };
 
 export const threadsFeature = (thread: Thread): Feature => ({
-  fresh: [IO],
   bindings: { messaging: () => messagingBinding(thread) },
   modules: { worker_threads: () => workerThreads(thread) },
   install() {

@@ -1,21 +1,14 @@
 /** Node's `tls` and `https`. */
-import { wordList } from '../../../sim/base/word-list.ts';
 import { bindingOf } from '../realm/internals.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 import { DefaultRoots } from './roots.ts';
 import { secureContextClass } from './secure-context.ts';
 import { tlsBinding } from './tls-binding.ts';
 
-const FRESH = [
-  ...wordList('https tls _tls_wrap _tls_common'),
-  ...['wrap', 'common', 'secure-context', 'secure-pair'].map((name) => `internal/tls/${name}`),
-];
-
 /** Returns both features. Node keeps TLS contexts and trusted roots in the `crypto` binding, so TLS extends it. */
 export const withTls = (thread: Thread, crypto: Feature): readonly Feature[] => [crypto, tlsFeature(thread, crypto)];
 
 const tlsFeature = (thread: Thread, crypto: Feature): Feature => ({
-  fresh: FRESH,
   bindings: {
     tls_wrap: () => tlsBinding(thread),
     crypto() {

@@ -3,6 +3,8 @@
  * redis-commands.ts and sql-queries.ts.
  */
 import { checkOptions, ConfigError, type Invocation } from '../../../sim/index.ts';
+import { Copier } from '../../../sim/base/values/copier.ts';
+import { asHost } from './as-host.ts';
 
 /** The outcome of an operation. `info` means that the request may or may not have taken effect. */
 export type Ending = 'ok' | 'fail' | 'info';
@@ -53,6 +55,8 @@ export async function followed<T>(listener: Listener, answer: T): Promise<Awaite
 /** Returns a promise that never settles, for an operation that shrinking has removed. */
 export const silence = (): Promise<never> => new Promise(() => undefined);
 
+const copyForHistory = <T>(value: T): T => asHost(() => new Copier().copy(value, 'recorded'));
+
 /** Runs `work` and records it as an operation. */
 async function recorded<T>(
   recorder: Recorder,
@@ -60,13 +64,13 @@ async function recorded<T>(
   work: () => Promise<T> | T,
   ending: (error: unknown) => Ending,
 ): Promise<T> {
-  const operation = recorder.begin(invocation);
+  const operation = recorder.begin(copyForHistory(invocation));
   if (operation === undefined) return silence();
   try {
     const started = work();
     operation.detach?.();
     const result = await started;
-    operation.end('ok', plain(result));
+    operation.end('ok', copyForHistory(result) ?? null);
     return result;
   } catch (error) {
     operation.end(ending(error), (error as Error | undefined)?.message);
@@ -93,7 +97,7 @@ export function programOperation<T>(
   return recorded(recorder, invocation, work, (error) => (isDefiniteFailure(error) === true ? 'fail' : 'info'));
 }
 
-/** Normalises a value for checks. A numeric string becomes a number, because Redis returns counters as strings. */
+/** Normalises a value of a service for checks. A numeric string becomes a number, because Redis returns counters as strings. */
 export function plain(value: unknown): unknown {
   if (Buffer.isBuffer(value)) return plain(value.toString());
   if (typeof value === 'string' && value !== '' && String(Number(value)) === value) return Number(value);

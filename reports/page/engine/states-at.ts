@@ -1,7 +1,7 @@
 /** Formats the node states at the selected event. */
 import { causalPast, type CausalColumns } from '../../../explain/facts/causal-past.ts';
 import { NodeTerms } from '../../../explain/facts/node-terms.ts';
-import { canonicalJson } from '../../../sim/base/json.ts';
+import { canonicalJson } from '../../../sim/base/values/json.ts';
 import { abbreviate, isObjectLiteral } from '../../base/abbreviate.ts';
 import type { StateHistory, StateTrace } from '../../views/state-history.ts';
 import type { EngineRequest, EngineResponse, NodeState, PlainValue, StateChange, StateField } from './messages.ts';

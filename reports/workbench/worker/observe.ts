@@ -18,7 +18,7 @@ import { componentsOf } from '../../base/components.ts';
 import { boxesOf, type ComponentNodes } from '../../map/boxes.ts';
 import { buildMap, type MapData } from '../../map/map-data.ts';
 import { withUnits } from '../../../explain/base/quantity.ts';
-import { isSameData } from '../../../sim/base/same-data.ts';
+import { isSameData } from '../../../sim/base/values/same-data.ts';
 import { runWarnings } from '../../summary/warnings.ts';
 import type { CheckResult, Measurements, Outcome } from '../messages.ts';
 import { EJECTIONS, ejectionsCheck } from './balancers.ts';

@@ -1,5 +1,5 @@
 /** The diagnostics of actors and async nodes. */
-import { ADVICE, ERROR, type DiagnosticRules } from './rule.ts';
+import { ERROR, type DiagnosticRules } from './rule.ts';
 
 export const OF_NODES = {
   'unhandled-failure': { severity: 'violation', check: 'no flow dies of an unhandled failure', kind: 'always' },
@@ -10,6 +10,5 @@ export const OF_NODES = {
   'missing-yield': ERROR,
   'shared-state': ERROR,
   'unknown-transport': ERROR,
-  'shared-payload': ADVICE,
-  'private-fields': ADVICE,
+  'private-fields': ERROR,
 } as const satisfies DiagnosticRules;

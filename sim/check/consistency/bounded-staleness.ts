@@ -15,7 +15,7 @@ import { groupBy } from '../../base/collections.ts';
 import { checkOptions } from '../../base/options.ts';
 import { durationText, instantText, NEVER, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 import { checkRegister } from '../linearizability/linearizable-register.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';

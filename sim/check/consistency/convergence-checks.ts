@@ -4,7 +4,7 @@ import { durationText, parseDuration, type Duration, type Micros } from '../../b
 import { undecided, unevaluated } from '../../base/diagnostics/undecided.ts';
 import { clientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { resumedAt } from '../core/predicates.ts';
 import { nodesOfRoles } from '../core/roles.ts';

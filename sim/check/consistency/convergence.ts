@@ -15,7 +15,7 @@ import { plural, truncate } from '../../base/text.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import { undecided } from '../../base/diagnostics/undecided.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson, valueText } from '../../base/comparable.ts';
+import { comparableJson, valueText } from '../../base/values/comparable.ts';
 import { firstValueDifference } from '../core/value-difference.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';

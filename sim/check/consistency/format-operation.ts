@@ -1,6 +1,6 @@
 /** Formats operations for witness sentences, with their clients, values and times. */
 import { clientText } from '../../history/client-groups.ts';
-import { valueText } from '../../base/comparable.ts';
+import { valueText } from '../../base/values/comparable.ts';
 import type { Operation } from '../../history/operation.ts';
 
 const seconds = (t: number): string => (t / 1_000_000).toFixed(4);

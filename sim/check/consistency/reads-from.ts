@@ -9,7 +9,7 @@
  */
 import { clientText } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 import { NONE, slotOf } from './session-steps.ts';
 import type { Sessions, SessionStep } from './session-steps.ts';
 

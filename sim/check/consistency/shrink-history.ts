@@ -7,7 +7,7 @@
  * so it reduces a long history to a few operations in a few dozen trials.
  */
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 
 /**
  * Shrinks a history. `refuted` returns whether a candidate definitely violates the model, and is called at most

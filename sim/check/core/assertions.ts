@@ -1,8 +1,8 @@
 /** The outcomes of the calls of `orrery/assert` in one run. Their names are known only once they have run. */
 import { Attachment } from '../../base/attachment.ts';
-import { builtInTypeOf } from '../../base/built-in.ts';
+import { builtInTypeOf } from '../../base/values/kinds.ts';
 import { valueAt } from '../../base/collections.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { isObject } from '../../base/objects.ts';
 import { truncate } from '../../base/text.ts';
 import { instantText, type Micros } from '../../base/time.ts';

@@ -23,6 +23,8 @@ import { stateReads } from './state-reads.ts';
 import type { Rerun, Verdict, Witness } from './verdict.ts';
 import { beginCheck, validateVerdict } from './validation.ts';
 import { requireSynchronous } from '../../base/synchronous.ts';
+import { UnreadableValue } from '../../base/values/comparable.ts';
+import { undecided } from '../../base/diagnostics/undecided.ts';
 
 /** The facts about a run that follow from its duration and its faults. */
 export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults' | 'expectsFaults'>;
@@ -51,6 +53,12 @@ function inCheck<A extends unknown[], R>(name: string | undefined, act: (...args
 }
 
 const asked = <T>(name: string, act: () => T): T => requireSynchronous(inCheck(name, act)(), `the check “${name}”`);
+
+const uncompared = ({ name, kind }: Check, { message }: UnreadableValue): Verdict => ({
+  check: name,
+  kind,
+  ...undecided('state-unreadable', message),
+});
 
 function followerOf(history: History): RunView['follow'] {
   return (read) => {
@@ -222,6 +230,8 @@ export class CheckRunner implements Observer {
   private readonly checks: Check[];
   private readonly runs: CheckRun[];
   private own: readonly Verdict[] | undefined = undefined;
+  /** The checks that could not compare a value after an event. */
+  private readonly unreadable = new Map<object, UnreadableValue>();
   /** For each node index, the checks that watch the node. */
   private readonly watchers: Pick<CheckRun, 'handled'>[][] = [];
 
@@ -263,7 +273,8 @@ export class CheckRunner implements Observer {
       try {
         run.handled?.(node);
       } catch (error) {
-        throw this.errorOf(run, error);
+        if (!(error instanceof UnreadableValue)) throw this.errorOf(run, error);
+        this.unreadable.set(run, error);
       }
     }
   }
@@ -327,8 +338,11 @@ export class CheckRunner implements Observer {
   /** After a gap in the simulation, a check can throw on a state that a real system would never have had. */
   private verdictOf(run: CheckRun, check: Check): Verdict {
     try {
-      return run.finish();
+      const verdict = run.finish();
+      const earlier = this.unreadable.get(run);
+      return earlier === undefined || verdict.status === 'violated' ? verdict : uncompared(check, earlier);
     } catch (error) {
+      if (error instanceof UnreadableValue) return uncompared(check, error);
       if (gapsIn(this.world).length === 0) throw error;
       return notEvaluated(check, 'the simulation has a gap', 'simulation-gap');
     }

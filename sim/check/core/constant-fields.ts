@@ -1,6 +1,6 @@
 /** Follows which top-level fields of a node's state keep the value that they had after the first boot. */
 import { isObject } from '../../base/objects.ts';
-import { isPlainRecord } from '../../base/same-data.ts';
+import { isPlainRecord } from '../../base/values/kinds.ts';
 
 type Fields = Record<string, unknown>;
 

@@ -4,7 +4,7 @@
  */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson, comparableText } from '../../base/comparable.ts';
+import { comparableJson, comparableText } from '../../base/values/comparable.ts';
 import { noneSucceeded } from './not-evaluated.ts';
 import type { Verdict } from './verdict.ts';
 

@@ -1,5 +1,5 @@
 /** Finds the parts of the nodes' states that a predicate reads, by evaluating it once more on proxies. */
-import { builtInTypeOf } from '../../base/built-in.ts';
+import { builtInTypeOf } from '../../base/values/kinds.ts';
 import { isData, pathKey, type StatePath } from '../../trace/state-changes.ts';
 import type { StateRead } from '../../trace/trace.ts';
 import type { NodeView, RunView } from './check.ts';

@@ -1,8 +1,8 @@
 /** Finds the first place at which values differ, so that a message need not truncate them before that place. */
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { isRecord } from '../../base/objects.ts';
 import { truncate } from '../../base/text.ts';
-import { valueText } from '../../base/comparable.ts';
+import { valueText } from '../../base/values/comparable.ts';
 
 export interface ValueDifference {
   /** A path such as `items[3].total`. It is empty if the values differ as a whole. */

@@ -7,7 +7,7 @@
  */
 import { clientText } from '../../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';

@@ -16,7 +16,7 @@ import type { Check, RunView } from '../core/check.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';
 import { noneNamed } from '../core/operation-names.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
-import { comparableText } from '../../base/comparable.ts';
+import { comparableText } from '../../base/values/comparable.ts';
 
 /** The decoded fields of an id. */
 export interface IdFields {

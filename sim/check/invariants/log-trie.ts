@@ -10,10 +10,11 @@
  * the log intact, each event rechecks one more entry in rotation. The whole log is rechecked at each boot and at the
  * end of the run.
  */
-import { canonicalJson, copyOf } from '../../base/json.ts';
-import { isSameData } from '../../base/same-data.ts';
+import { canonicalJson } from '../../base/values/json.ts';
+import { copyOf } from '../../base/values/copy-of.ts';
+import { isSameData } from '../../base/values/same-data.ts';
 import type { Micros } from '../../base/time.ts';
-import { comparableText } from '../../base/comparable.ts';
+import { comparableText } from '../../base/values/comparable.ts';
 
 /** A check's view of a node's log. Indexes start at 1, and entries that were compacted into a snapshot are absent. */
 export interface LogView {

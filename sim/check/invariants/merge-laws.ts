@@ -7,7 +7,8 @@
  * seven merges. To check that replicas with the same updates are equal, use `stronglyConverges`.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { canonicalJson, copyOf } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
+import { copyOf } from '../../base/values/copy-of.ts';
 import type { Check, NodeView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
@@ -17,7 +18,7 @@ import {
   type InvariantOptions,
 } from './shared-observer.ts';
 import { plural } from '../../base/text.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 
 /** The merge function of a state-based CRDT, with its notion of equality. */
 export interface MergeLaws<T> {

@@ -13,9 +13,9 @@
  * changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import { comparableText } from '../../base/comparable.ts';
+import { comparableText } from '../../base/values/comparable.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { disjointQuorums } from './quorum-intersection.ts';
 import {

@@ -10,8 +10,8 @@
  */
 import { clientText } from '../../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { copyBuiltIn } from '../../base/built-in.ts';
-import { isPlainRecord } from '../../base/same-data.ts';
+import { copyBuiltIn } from '../../base/values/built-in.ts';
+import { isPlainRecord } from '../../base/values/kinds.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';

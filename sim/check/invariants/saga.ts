@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../../base/collections.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { titleAndId } from '../core/built-in-ids.ts';
 import type { Check, RunView } from '../core/check.ts';
 import { notEvaluated } from '../core/not-evaluated.ts';

@@ -14,7 +14,7 @@
 import { appendTo } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 import { listTokens, textTokens, TokenTree, type Tokens } from './append-tokens.ts';
 import type { Decision } from './counterexample.ts';
 import type { Automaton, Call, ObjectConflict, ObjectModel } from './object-model.ts';

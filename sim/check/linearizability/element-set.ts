@@ -6,7 +6,7 @@
  */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 import type { Decision } from './counterexample.ts';
 import type { Call, ObjectConflict, ObjectModel } from './object-model.ts';
 import { decideRegister } from './register-decision.ts';

@@ -4,7 +4,7 @@
  */
 import { ConfigError } from '../../base/errors.ts';
 import { isRejectedCas, type Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 import { spanOf, type Span } from './span.ts';
 
 /** The `from` of a step that observes nothing, and the `to` of a step that writes nothing. */

@@ -10,7 +10,7 @@
  * The search takes O(n · 2^k · states) for k concurrent operations, and is limited by the budget.
  */
 import { ConfigError } from '../../base/errors.ts';
-import { orderedJson } from '../../base/comparable.ts';
+import { orderedJson } from '../../base/values/comparable.ts';
 import type { Conflict, Decision } from './counterexample.ts';
 import { IntervalSearch, type SearchResult } from './interval-search.ts';
 import { callOf, type Automaton, type Call } from './object-model.ts';

@@ -3,7 +3,7 @@
  * have happened.
  */
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 
 /** The completion of an operation that never completed. It is later than every event. */
 export const FOREVER = Number.MAX_SAFE_INTEGER;

@@ -1,5 +1,5 @@
 /** Formats values and times for witness sentences. */
-import { valueText } from '../../base/comparable.ts';
+import { valueText } from '../../base/values/comparable.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 

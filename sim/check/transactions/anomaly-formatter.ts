@@ -2,7 +2,7 @@
 import { truncate } from '../../base/text.ts';
 import { clientText } from '../../history/client-groups.ts';
 import { instantText } from '../../base/time.ts';
-import { orderedJson } from '../../base/comparable.ts';
+import { orderedJson } from '../../base/values/comparable.ts';
 import type { Edge } from '../core/verdict.ts';
 import type { Cycle, CycleEdge } from './cycles.ts';
 import type { KeyHistory } from './key-history.ts';

@@ -4,7 +4,7 @@
  * transaction's own operations.
  */
 import type { OptionFields } from '../../base/options.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { KeyHistory } from './key-history.ts';
 import { nameOfValue } from './transaction.ts';
 import type { MicroOperation, Transaction } from './transaction.ts';

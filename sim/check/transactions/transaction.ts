@@ -4,7 +4,7 @@
  */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import { comparableJson } from '../../base/comparable.ts';
+import { comparableJson } from '../../base/values/comparable.ts';
 
 /**
  * One step inside a transaction.

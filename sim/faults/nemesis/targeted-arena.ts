@@ -25,6 +25,8 @@ export interface Setting {
 
 /** How a scenario uses wall clocks. */
 export interface ClockUse {
+  /** Whether a node reads `performance.timeOrigin`, which only an offset from before its boot changes. */
+  readonly readsStart?: boolean;
   /** The nodes that read their wall clock. */
   readonly readers: readonly string[];
   /** Whether a constant skew changes what the nodes do, even without other faults. */

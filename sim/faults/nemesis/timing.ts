@@ -127,7 +127,9 @@ export function standingSkew(setting: Setting, random: RandomStream): readonly F
   const window = { at: begin, for: Math.min(maxDuration, heal - begin) };
   if (stressed === 'drift') return allowed(sampleDrifts(setting, window, random), setting);
   if (!hasSkew(setting) || (stressed === undefined && !random.chance(STANDING_SHARE))) return [];
-  const offsets = sampleOffsets(setting, window, random.pick(OFFSETS.standing), random);
+  const fromBoot = readersIn(setting).length > 0 && setting.clockUse?.().readsStart === true;
+  const skewed = fromBoot ? { at: 0, for: Math.min(maxDuration, heal) } : window;
+  const offsets = sampleOffsets(setting, skewed, random.pick(OFFSETS.standing), random);
   return allowed(stressed === 'skew' ? offsets : [...offsets, ...sampleDrifts(setting, window, random)], setting);
 }
 

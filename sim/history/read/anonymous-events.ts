@@ -3,7 +3,7 @@
  * matches. Each operation gets its own client, so no session order is assumed.
  */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { placeOf, type RecordedEvent } from './recorded.ts';
 
 export interface NamedEvents {

@@ -7,7 +7,7 @@
  * nil has an unknown result. `:fail` means that it did not happen, and `:info` that its outcome is unknown.
  */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { clockOf } from './clock.ts';
 import { EdnReader } from './edn.ts';
 import { errorOf } from './error-text.ts';

@@ -1,5 +1,5 @@
 /** Reads the `error` field of a recorded event, which may be a string, a keyword, a list or a whole exception. */
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 
 /** Values that are nested deeper than this are abbreviated. */
 const MAX_DEPTH = 16;

@@ -4,7 +4,7 @@
  * each other.
  */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { placeOf, type RecordedEvent } from './recorded.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Pairs the invocations and completions of a recorded history, and rejects malformed histories. */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { NEVER } from '../../base/time.ts';
 import type { Operation } from '../operation.ts';
 import { withClients } from './anonymous-events.ts';

@@ -1,5 +1,5 @@
 /**
- * Reads and writes what the language hides: the variables of closures, and private fields. It uses V8's inspector on the same thread,
+ * Reads and writes what the language hides: the variables of closures, and the uses of private fields. It uses V8's inspector on the same thread,
  * which responds synchronously.
  *
  * The inspector can read a closure, but not change it. So a function gets a breakpoint, whose condition V8 evaluates in the
@@ -49,6 +49,17 @@ export interface FunctionFacts {
 
 type Receiver = (name: string, accessor: Accessor) => void;
 
+export interface PrivateUse {
+  readonly owner: unknown;
+  /** It has no `#`. */
+  readonly name: string;
+  readonly value: unknown;
+  readonly isAssigned: boolean;
+}
+
+/** Matches the use of a private field, and the operator if that assigns it. */
+const PRIVATE_USE = /this\.#([\p{ID_Continue}$]+)(\s*(?:\+\+|--|[-+*/%&|?]*=(?!=)))?/gu;
+
 /** The inspector's scripts find the exchange on `process`, and conditions on `Symbol`, because Jest gives a test its own `process`. */
 const KEY = 'orrery.closures';
 
@@ -63,7 +74,7 @@ const urls = new Map<string, string>();
 export class Closures {
   private readonly session: Session;
   private isDebugging = false;
-  private readonly exchange = { value: undefined as unknown, receivers: [] as Receiver[] };
+  private readonly exchange = { value: undefined as unknown, receivers: [] as object[] };
   private readonly own = stackHere();
 
   /** Returns undefined in a browser, under a debugger, and where Node forbids the inspector. */
@@ -118,13 +129,8 @@ export class Closures {
     return this.exchange.value;
   }
 
-  private hiddenOf(value: object): Partial<Record<'internalProperties' | 'privateProperties', Property[]>> {
+  private hiddenOf(value: object): { readonly internalProperties?: Property[] } {
     return this.post('Runtime.getProperties', { objectId: this.idOf(value), ownProperties: true }) ?? {};
-  }
-
-  /** Returns the objects in the private fields of an instance or a class. */
-  privateObjectsOf(owner: object): unknown[] {
-    return (this.hiddenOf(owner).privateProperties ?? []).map(({ value }) => this.objectOf(value));
   }
 
   factsOf(callee: object): FunctionFacts {
@@ -154,13 +160,37 @@ export class Closures {
    * private field. Returns the function that stops it.
    */
   atCalls(callee: object, names: readonly string[], receive: Receiver): () => void {
-    this.startDebugging();
-    const receiver = `Symbol[Symbol.for('${KEY}')].receivers[${this.exchange.receivers.push(receive) - 1}]`;
-    const condition = `${names.map((name) => `${receiver}('${name}', ${accessorOf(name)})`).join()}, false`;
+    const receiver = this.expressionOf(receive);
+    const condition = names.map((name) => `${receiver}('${name}', ${accessorOf(name)})`).join();
     const breakpoint = this.post<object>('Debugger.setBreakpointOnFunctionCall', {
       objectId: this.idOf(callee),
-      condition,
+      condition: `${condition}, false`,
     });
     return () => void (breakpoint && this.post('Debugger.removeBreakpoint', breakpoint));
+  }
+
+  /** Calls `receive` just before each statement of a method that uses `this.#name`, until `close`. */
+  atPrivateUses(method: object, receive: (use: PrivateUse) => void): void {
+    const start = this.hiddenOf(method).internalProperties?.find(({ name }) => name === '[[FunctionLocation]]')?.value;
+    if (start === undefined) return;
+    const { scriptId, lineNumber, columnNumber = 0 } = start.value as Location;
+    const whole = Function.prototype.toString.call(method);
+    // The location of a method is that of its parameters.
+    const source = whole.slice(whole.indexOf('('));
+    for (const { index, 1: name, 2: assignment } of source.matchAll(PRIVATE_USE)) {
+      const lines = source.slice(0, index).split('\n');
+      const column = (lines.at(-1) as string).length + (lines.length === 1 ? columnNumber : 0);
+      const use = `{ owner: this, name: '${name}', value: this.#${name}, isAssigned: ${assignment !== undefined} }`;
+      this.post('Debugger.setBreakpoint', {
+        location: { scriptId, lineNumber: lineNumber + lines.length - 1, columnNumber: column },
+        condition: `${this.expressionOf(receive)}(${use}), false`,
+      });
+    }
+  }
+
+  /** Returns the code by which the condition of a breakpoint reaches a function. */
+  private expressionOf(receive: object): string {
+    this.startDebugging();
+    return `Symbol[Symbol.for('${KEY}')].receivers[${this.exchange.receivers.push(receive) - 1}]`;
   }
 }

@@ -2,13 +2,14 @@
  * Finds the memory that the code of nodes can reach although no node owns it: the variables around its functions, and the objects in
  * those. The variables of packages are left out, so that their caches and id counters stay shared.
  */
-import { builtInTypeOf } from '../../base/built-in.ts';
+import { builtInTypeOf, factsOf } from '../../base/values/kinds.ts';
 import { valueAt } from '../../base/collections.ts';
 import { isObject } from '../../base/objects.ts';
 import { contentsOf, hasContents, setContents, type Contents } from '../../world/guards/object-contents.ts';
-import { hasPrivateFields, isInstance } from '../../world/guards/user-objects.ts';
+import { isInstance } from '../../base/values/kinds.ts';
 import { builtIn } from '../hangs/interrupt.ts';
 import type { Accessor, Closures, FunctionFacts } from './closures.ts';
+import { privateEntriesOf } from '../../base/values/private-fields.ts';
 
 /** A variable, a private field, or the direct contents of an object. */
 export interface Cell {
@@ -133,11 +134,11 @@ export class OuterMemory {
     for (const item of Array.from(contents)) this.reach(item, variable, words);
     if (isInstance(value)) this.reach(Object.getPrototypeOf(value).constructor, variable, words);
     else if (!Array.isArray(value)) this.reachMethods(value, variable);
-    if (hasPrivateFields(value)) this.visitPrivateFields(found);
+    if (factsOf(value).hasPrivateFields) this.visitPrivateFields(found);
   }
 
   private visitPrivateFields({ value, variable, words }: Found): void {
-    const objects = this.closures.privateObjectsOf(value).filter(isObject);
+    const objects = privateEntriesOf(value).flatMap(([, item]) => (isObject(item) ? [item] : []));
     this.withPrivateFields.set(value, objects);
     for (const item of objects) this.reach(item, variable, words);
   }

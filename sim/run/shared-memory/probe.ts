@@ -6,7 +6,7 @@ import { asyncTraitsOf } from '../../world/event-loop.ts';
 import { isEngineObject } from '../../world/guards/engine-objects.ts';
 import type { MemoryProbe } from '../../world/guards/guards.ts';
 import { contentsOf } from '../../world/guards/object-contents.ts';
-import { isInstance } from '../../world/guards/user-objects.ts';
+import { isInstance } from '../../base/values/kinds.ts';
 import { replacedFunction, withRealHost } from '../../world/host/calls.ts';
 import type { Node } from '../../world/node.ts';
 import type { World } from '../../world/world.ts';
@@ -115,7 +115,7 @@ export class Probe implements MemoryProbe {
   replied<T>(node: Node, message: string, reply: T): T {
     const { replies = [] } = this.options;
     this.acted(node, `replies to ${message}`, reply);
-    const index = this.replies.push(this.world.guards.copier.copy(reply)) - 1;
+    const index = this.replies.push(this.world.guards.copyFor(node, reply)) - 1;
     return index < replies.length ? (replies[index] as T) : reply;
   }
 

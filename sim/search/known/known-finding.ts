@@ -1,6 +1,6 @@
 /** Known findings: the failures that a team has accepted, so that a search fails only for other ones. */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { hint } from '../../base/nearest.ts';
 import { isRecord } from '../../base/objects.ts';
 import { oneLine } from '../../base/text.ts';

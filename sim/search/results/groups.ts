@@ -3,7 +3,7 @@
  * that one of their repros violates too. Its findings differ in their triggers, and need not have the same cause.
  */
 import { groupBy } from '../../base/collections.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import type { Finding } from './summary.ts';
 
 /** What a failure means for users, the worst first: lost or wrong data, an outage that outlasts its faults, or a missed SLO. */

@@ -1,6 +1,6 @@
 /** The result of a search, as plain, versioned data. The summaries of shards can be merged. */
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import type { ViolationIdentity } from '../../base/violation-identity.ts';
 import type { Aftermath } from '../../run/aftermath.ts';
 import type { Repro } from '../../run/repro.ts';

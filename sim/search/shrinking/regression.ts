@@ -1,5 +1,5 @@
 /** Chooses the faults that a finding offers as a regression test, and verifies them by a run. */
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { conditionsOf, withExtension } from '../../base/run-seed.ts';
 import { applicableChecks, skippedBySeed } from '../../check/core/applicability.ts';
 import type { Verdict } from '../../check/core/verdict.ts';

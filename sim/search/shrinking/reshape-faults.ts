@@ -6,7 +6,7 @@
  * that keeps the number of faults is accepted too, because it changes which faults can be removed next.
  */
 import { siblingSeed } from '../../base/run-seed.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import { withoutFault, type FaultSchedule } from '../../faults/core/schedule.ts';

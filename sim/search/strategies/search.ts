@@ -8,7 +8,7 @@
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { oneOf } from '../../base/one-of.ts';
 import { withExtension, type Extension } from '../../base/run-seed.ts';
 import { isObjective } from '../../check/core/applicability.ts';

@@ -25,6 +25,7 @@ export interface Survey extends ClockUse {
 
 interface Observed {
   readonly usesWeb: boolean;
+  readonly readsStart: boolean;
   /** The roles of the nodes that have read their wall clock. */
   readonly roles: readonly string[];
   /** A hash of which node took a step when. */
@@ -54,7 +55,8 @@ function observe(scenario: Scenario, params: Params, faults: FaultSchedule): Obs
     },
   );
   const usesWeb = nodes[0]?.world.network.dead.usesWeb === true;
-  return { usesWeb, roles: nodes.flatMap(({ clock, role }) => (clock.wasRead ? role : [])), course };
+  const readsStart = nodes.some(({ clock }) => clock.wasStartRead);
+  return { usesWeb, readsStart, roles: nodes.flatMap(({ clock, role }) => (clock.wasRead ? role : [])), course };
 }
 
 function survey(scenario: Scenario, params: Params, nemesis: NemesisOf): Survey {
@@ -70,7 +72,13 @@ function survey(scenario: Scenario, params: Params, nemesis: NemesisOf): Survey 
     return observe(scenario, params, schedule(offsets)).course !== plain.course;
   };
   const usesWeb = [plain, ...faulty].some((one) => one.usesWeb);
-  return { usesWeb, readers, comparesClocks: readers.length > 1 && (changesCourse(1) || changesCourse(-1)) };
+  const readsStart = [plain, ...faulty].some((one) => one.readsStart);
+  return {
+    usesWeb,
+    readers,
+    readsStart,
+    comparesClocks: readers.length > 1 && (changesCourse(1) || changesCourse(-1)),
+  };
 }
 
 /** The profiles of a search have separate spaces, which share the result. */

@@ -5,7 +5,7 @@
  * its first fault starts. Schedule 0 has no fault. The timeout of a program is unknown, so the schedule that exceeds it
  * takes another pilot run. A request that must arrive late takes a few more.
  */
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import { schedule, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';

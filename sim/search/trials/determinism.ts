@@ -6,7 +6,7 @@
  * where to look. Use a fresh worker for the second run to expose leaks that a long-running process hides.
  */
 import { SimulationError } from '../../base/errors.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import type { RunResult } from '../../run/result.ts';
 import { orAborted } from '../../run/aborted-run.ts';

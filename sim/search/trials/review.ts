@@ -1,5 +1,5 @@
 /** A search generates some faults that no system could survive. Its runs do not blame the system for those. */
-import { isSameData } from '../../base/same-data.ts';
+import { isSameData } from '../../base/values/same-data.ts';
 import type { Verdict } from '../../check/core/verdict.ts';
 import { originsFromLinks } from '../../faults/nemesis/dependencies.ts';
 import type { FinishedRun, Scenario } from '../../run/scenario.ts';

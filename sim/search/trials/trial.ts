@@ -3,7 +3,7 @@ import { ConfigError } from '../../base/errors.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Status, Verdict } from '../../check/core/verdict.ts';
 import { scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import type { RunResult } from '../../run/result.ts';
 import { uncounted } from '../../run/counting-runs.ts';
 import { LastingStateError, watchLastingState } from '../../run/lasting-state.ts';

@@ -1,123 +1,97 @@
-/**
- * Keeps the mistakes of custom actors from causing a pass. The nodes of one role share a guard.
- *
- * Every payload is copied, so a run does not depend on which messages are inspected or on whether it is recorded. The
- * inspections only find advice.
- */
+/** Keeps the mistakes of custom actors from causing a pass. The nodes of one role share a guard. */
 import { isObject } from '../../base/objects.ts';
 import { sourceLine } from '../../base/source-line.ts';
+import type { Instances } from '../../base/values/copier.ts';
+import { builtInTypeOf, classNameOf, extendsContainer } from '../../base/values/kinds.ts';
+import { partsOf, placeText } from '../../base/values/paths.ts';
 import { CallError } from '../call-error.ts';
+import { asyncTraitsOf } from '../event-loop.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
-import type { HandlerStep } from '../compiled-actor.ts';
 import { ForgottenWaits } from './forgotten-waits.ts';
 import type { Node } from '../node.ts';
 import type { Op } from '../op.ts';
-import { type PayloadCopier } from './payload-copier.ts';
-import { MessageSample } from './shared-memory.ts';
-import { hasPrivateFields } from './user-objects.ts';
 import type { World } from '../world.ts';
 
-/** The number of reads of the state that get a stack trace, once the reply of a flow has shared memory. */
-const TRACED_READS = 64;
-
-/** The samples of a role by message. Consecutive messages often have the same name. */
-class Samples {
-  readonly all = new Map<string, MessageSample>();
-  private lastName = '';
-  private last: MessageSample | undefined = undefined;
-
-  of(message: string): MessageSample {
-    if (message === this.lastName && this.last !== undefined) return this.last;
-    let sample = this.all.get(message);
-    if (sample === undefined) this.all.set(message, (sample = new MessageSample()));
-    this.lastName = message;
-    return (this.last = sample);
-  }
-}
+export const functionText = (place: string): string =>
+  `${place} is a function, which cannot leave the node's memory: call it, or use plain data`;
 
 export const returnedRejection = (role: string, message: string): string =>
   `the handler of ${message} in ${role} returns reject(…), which its caller takes for a result: throw it`;
+
+function remedyFor(uncopied: object): string {
+  const type = builtInTypeOf(uncopied);
+  if (type === 'Generator') return 'a handler that waits belongs in `flows`';
+  return type === 'Object' || extendsContainer(uncopied)
+    ? 'give the class a toJSON(), or use plain data'
+    : 'use plain data';
+}
 
 export class ActorGuard {
   /** Set if an actor extends a model. Nothing is then reported about the model's own code. */
   extendsModel = false;
   private readonly world: World;
   private readonly role: string;
-  private readonly copier: PayloadCopier;
-  private readonly requests = new Samples();
-  private readonly replies = new Samples();
   readonly waits: ForgottenWaits;
-  private readsToTrace = 0;
-  private lastRead: Error | undefined = undefined;
-  /** The classes whose instances were written to a disk, each with its warning if it has one. */
-  private readonly storedClasses = new Map<unknown, ActorWarning[]>();
-  /** V8 would allocate a function literal in the old generation, where it keeps a finished world alive. */
-  readonly flatten = this.publicFieldsOf.bind(this);
 
-  constructor(world: World, role: string, copier: PayloadCopier) {
+  constructor(world: World, role: string) {
     this.world = world;
     this.role = role;
-    this.copier = copier;
     this.waits = new ForgottenWaits(world.guards.traces);
   }
 
   /** Returns the copy to send. The actor's code must be on the stack. */
   payload<T>(node: Node, message: string, payload: T): T {
     this.world.guards.probe?.acted(node, `sends ${message}`, payload);
-    if (!isObject(payload)) return payload;
-    const { copier } = this;
-    const copy = copier.copy(payload);
-    const sample = this.requests.of(message);
-    if (sample.isDue(copier.objects) && sample.inspect(payload, node.state, copier)) sample.site = new Error(message);
-    return copy;
+    return this.copy(node, payload, 'cloned', 'the message', message);
   }
 
-  /** Returns the copy of a reply or a rejection. `step` is the handler, unless that is a flow. */
-  reply<T>(node: Node, message: string, own: T, step?: HandlerStep): T {
+  /** Returns the copy of a reply or a rejection. */
+  reply<T>(node: Node, message: string, own: T): T {
     const { probe } = this.world.guards;
     const reply = probe === undefined ? own : probe.replied(node, message, own);
-    if (!isObject(reply)) return reply;
-    const { copier } = this;
-    const copy = copier.copy(reply);
-    const sample = this.replies.of(message);
-    const read = step === undefined && this.readsToTrace > 0 ? this.lastRead : undefined;
-    if (sample.isDue(copier.objects) && sample.inspect(reply, node.state, copier)) {
-      sample.step = step;
-      if (step === undefined) this.readsToTrace += TRACED_READS;
-    }
-    if (sample.shared !== undefined) sample.site ??= read;
-    return copy;
+    return this.copy(node, reply, 'cloned', 'the reply to', message);
   }
 
   /** Like `reply`, for the result of a handler. */
-  result<T>(node: Node, message: string, result: T, step?: HandlerStep): T {
+  result<T>(node: Node, message: string, result: T): T {
     // An async node's handler is checked where its line is known.
     if (result instanceof CallError && result.kind === 'rejected' && !this.extendsModel && node.eventLoop === undefined)
       this.world.guards.noteMisuse(node, `reply to ${message}`, returnedRejection(this.role, message), undefined);
-    return this.reply(node, message, result, step);
+    return this.reply(node, message, result);
   }
 
-  /** Returns the copy of a disk record. As with `structuredClone`, a class instance keeps only its public fields. */
+  /** Returns the copy of a disk record. */
   stored<T>(node: Node, record: T): T {
     this.world.guards.probe?.acted(node, 'writes to its disk', record);
-    return this.copier.copy(record, this.flatten);
+    return this.copy(node, record, 'flattened', 'a record on', 'the disk');
   }
 
-  private publicFieldsOf(instance: object): object {
-    const type = instance.constructor;
-    if (!this.storedClasses.has(type)) {
-      const text = `${this.role} writes a ${type.name} to its disk, which drops the private fields: write plain data`;
-      const warning = actorWarning('private-fields', `${this.role}: ${type.name}`, sourceLine(new Error(text)), text);
-      this.storedClasses.set(type, hasPrivateFields(instance) ? [warning] : []);
+  private copy<T>(node: Node, value: T, instances: Instances, kind: string, name: string): T {
+    if (!isObject(value) && typeof value !== 'function') return value;
+    const { copier } = this.world.guards;
+    // An async node has already copied its data, and has put it in an envelope.
+    if (asyncTraitsOf(node) !== undefined) return copier.copy(value, instances === 'cloned' ? 'kept' : instances);
+    const copy = copier.copy(value, instances);
+    if (copier.hasFunction || copier.uncopied.length > 0) this.noteUncopied(node, value, kind, name, new Error(name));
+    return copy;
+  }
+
+  /**
+   * Notes the parts that the last copy of `value` lacks, as mistakes. `kind` and `name` describe it, as in `the message` and `vote`.
+   * The functions and promises of a class instance are a part of its behaviour, which no network carries.
+   */
+  noteUncopied(node: Node, whole: unknown, kind: string, name: string, site: Error | undefined): void {
+    const { guards } = this.world;
+    const uncopied = new Set<unknown>(guards.copier.uncopied);
+    for (const { path, value, isInInstance } of partsOf(whole)) {
+      const place = placeText(path, `${kind} ${name}`);
+      if (typeof value === 'function' && !isInInstance && !path.endsWith('.toJSON'))
+        guards.noteMisuse(node, `a function in ${kind}`, functionText(place), site);
+      if (!isObject(value) || !uncopied.has(value) || (isInInstance && builtInTypeOf(value) === 'Promise')) continue;
+      const type = classNameOf(value);
+      const text = `${place} is a ${type}, whose private state cannot leave the memory of ${this.role}: ${remedyFor(value)}`;
+      guards.noteMisuse(node, type, text, site, 'private-fields');
     }
-    return { ...instance };
-  }
-
-  /** Called when a flow uses the state. A flow has left the stack when its reply is sent, so its last use is the source. */
-  stateRead(): void {
-    if (this.readsToTrace === 0) return;
-    this.readsToTrace--;
-    this.lastRead = new Error('a read of the state');
   }
 
   /** Expects that the actor waits for `op`, which the function `name` has created from `parts`. */
@@ -133,27 +107,7 @@ export class ActorGuard {
       const text = `${role} calls ${name}() without yield*, so ${effect}: write yield* before it, in a flow`;
       return actorWarning('missing-yield', `${role}: ${name}`, sourceLine(site), text);
     });
-    return this.ofUser(forgotten);
-  }
-
-  advice(): readonly ActorWarning[] {
-    const shared = [...this.sharing(this.requests, 'payload of'), ...this.sharing(this.replies, 'reply to')];
-    return this.ofUser([...shared, ...[...this.storedClasses.values()].flat()]);
-  }
-
-  private ofUser(all: readonly ActorWarning[]): readonly ActorWarning[] {
-    return all.filter(({ source }) => source !== undefined || !this.extendsModel);
-  }
-
-  private sharing({ all }: Samples, kind: string): readonly ActorWarning[] {
-    return [...all].flatMap(([message, sample]) => {
-      if (sample.shared === undefined) return [];
-      const advice = sample.isInstance
-        ? 'A class instance cannot be copied, so the verdicts may be wrong: send plain data'
-        : 'Orrery sent a copy, as a network would: use copyOf to make that explicit';
-      const text = `the ${kind} ${message} shares memory with ${sample.shared} of ${this.role}. ${advice}`;
-      return actorWarning('shared-payload', `${this.role}: ${kind} ${message}`, sample.source(), text);
-    });
+    return forgotten.filter(({ source }) => source !== undefined || !this.extendsModel);
   }
 }
 

@@ -1,7 +1,6 @@
 /** What a run notices in the code of actors and async nodes, with its source line. */
 
 export const ACTOR_WARNING_CODES = [
-  'shared-payload',
   'shared-state',
   'private-fields',
   'missing-yield',
@@ -13,7 +12,7 @@ export const ACTOR_WARNING_CODES = [
   'ineffective-setting',
 ] as const;
 
-/** Advice about an actor's code, or a mistake or gap in it that the project accepts. */
+/** A mistake or a gap in an actor's code. A result has those that the project accepts. */
 export interface ActorWarning {
   readonly code: (typeof ACTOR_WARNING_CODES)[number];
   /** The role and the message or function, such as `primary: ctx.sleep`. For the host's functions, only the function. */

@@ -5,14 +5,15 @@ import { sourceLines } from '../../base/source-line.ts';
 import { MODEL, type Actor } from '../actor.ts';
 import { ActorGuard } from './actor-guard.ts';
 import { actorWarning, mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
-import type { AsyncObserver } from '../event-loop.ts';
+import { asyncTraitsOf, type AsyncObserver } from '../event-loop.ts';
 import { interceptHost } from '../host/calls.ts';
 import { rejectMistakes } from './mistakes.ts';
 import type { Node } from '../node.ts';
-import { PayloadCopier } from './payload-copier.ts';
+import { EngineCopyRules } from './engine-objects.ts';
 import { SharedState } from './shared-state.ts';
 import { SimulatedHost } from '../host/simulated-host.ts';
 import type { World } from '../world.ts';
+import { Copier } from '../../base/values/copier.ts';
 
 /** Follows the custom nodes in a run that looks for shared memory. */
 export interface MemoryProbe {
@@ -38,7 +39,7 @@ export class Guards {
   inSource: Readonly<Record<'mistakes' | 'gaps', readonly ActorWarning[]>> = { mistakes: [], gaps: [] };
   asyncObserver: AsyncObserver | undefined = undefined;
   probe: MemoryProbe | undefined = undefined;
-  readonly copier: PayloadCopier;
+  readonly copier: Copier;
   readonly sharedState = new SharedState();
   hasCustomActors = false;
   hasAsyncNodes = false;
@@ -53,7 +54,7 @@ export class Guards {
 
   constructor(world: World, isRecorded: boolean) {
     this.world = world;
-    this.copier = new PayloadCopier(world.nodes, isRecorded);
+    this.copier = new Copier(new EngineCopyRules(world.nodes, isRecorded));
   }
 
   /** Returns undefined for the actors of the library and the machines of programs. */
@@ -61,7 +62,7 @@ export class Guards {
     const model = (actor as { readonly [MODEL]?: unknown })[MODEL];
     if (model === actor || (model !== undefined && actor.process !== undefined)) return undefined;
     let guard = this.byRole.get(actor.role);
-    if (guard === undefined) this.byRole.set(actor.role, (guard = new ActorGuard(this.world, actor.role, this.copier)));
+    if (guard === undefined) this.byRole.set(actor.role, (guard = new ActorGuard(this.world, actor.role)));
     guard.extendsModel ||= model !== undefined;
     this.hasCustomActors = true;
     return guard;
@@ -97,19 +98,31 @@ export class Guards {
     if (this.hasCustomActors) this.simulateHost(true);
   }
 
+  /** Returns a further copy of a payload, for the custom node that receives it. */
+  copyFor<T>(receiver: Node, payload: T): T {
+    return this.copier.copy(payload, asyncTraitsOf(receiver) === undefined ? 'cloned' : 'kept');
+  }
+
   /** Returns the payload that a model sends to node `to`. A custom actor gets a copy, because it may change it. */
   fromModel(from: Node, to: number, message: string, payload: unknown): unknown {
     const { recorder, nodes } = this.world;
-    if (this.hasCustomActors && nodes[to]?.guard !== undefined) return this.copier.copy(payload);
+    const receiver = this.hasCustomActors ? nodes[to] : undefined;
+    if (receiver?.guard !== undefined) return this.copyFor(receiver, payload);
     recorder?.seal(payload, from.id, message);
     return payload;
   }
 
   /** Notes a wrong use of the API by a node, once for each role and subject. `site` is a stack with its line. */
-  noteMisuse({ role }: Node, what: string, text: string, site: Error | undefined): void {
+  noteMisuse(
+    { role }: Node,
+    what: string,
+    text: string,
+    site: Error | undefined,
+    code: ActorWarning['code'] = 'async-api',
+  ): void {
     const subject = `${role}: ${what}`;
     if (this.misuses.has(subject) || this.isObserving) return;
-    this.misuses.set(subject, actorWarning('async-api', subject, sourceLines(site, new Error(text))[0], text));
+    this.misuses.set(subject, actorWarning(code, subject, sourceLines(site, new Error(text))[0], text));
   }
 
   /**
@@ -127,14 +140,11 @@ export class Guards {
       .map(({ code, subject, message }) => diagnostic(code as GapCode, subject, message));
   }
 
-  /** Returns the advice, and the mistakes and gaps that are accepted. Finding a source line may call a handler. */
+  /** Returns the mistakes and gaps that are accepted. */
   warnings(): readonly ActorWarning[] {
     const { exceptions } = this.world;
-    const advice = [...this.byRole.values()].flatMap((guard) => guard.advice());
-    return mergeActorWarnings([
-      ...advice.filter((one) => exceptionFor(exceptions, one) !== 'intended'),
-      ...[...this.mistakes(), ...this.allGaps()].filter((one) => exceptionFor(exceptions, one) === 'accepted'),
-    ]);
+    const all = [...this.mistakes(), ...this.allGaps()];
+    return mergeActorWarnings(all.filter((one) => exceptionFor(exceptions, one) === 'accepted'));
   }
 
   private mistakes(): ActorWarning[] {

@@ -7,7 +7,7 @@ import { SetUpError } from '../../base/errors.ts';
 import type { ActorWarning } from './actor-warning.ts';
 
 /** A correct scenario can have these, as with a fake of an outside service, or a parameter that selects the transport. */
-const MAY_BE_INTENDED: readonly ActorWarning['code'][] = ['shared-state', 'ineffective-setting'];
+const MAY_BE_INTENDED: readonly ActorWarning['code'][] = ['shared-state', 'private-fields', 'ineffective-setting'];
 
 export class MistakeError extends SetUpError {
   /** Whether a run that takes stack traces might add the line. */

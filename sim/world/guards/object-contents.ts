@@ -1,5 +1,6 @@
 /** Reads and replaces the direct contents of any object, as a flat list. Records and Maps alternate keys and values. */
-import { builtInTypeOf, copyBuiltIn } from '../../base/built-in.ts';
+import { builtInTypeOf } from '../../base/values/kinds.ts';
+import { copyBuiltIn } from '../../base/values/built-in.ts';
 
 export type Contents = ArrayLike<unknown>;
 

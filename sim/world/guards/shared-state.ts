@@ -6,13 +6,15 @@
  * if that is impossible. A later run gets the object itself. If it is still as the last run left it, those contents are restored.
  * Otherwise the caller has changed it, and it stays as it is.
  */
-import { builtInTypeOf, copyBuiltIn } from '../../base/built-in.ts';
+import { builtInTypeOf, factsOf } from '../../base/values/kinds.ts';
+import { copyBuiltIn } from '../../base/values/built-in.ts';
 import { isObject } from '../../base/objects.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
 import { isEngineObject } from './engine-objects.ts';
 import type { Node } from '../node.ts';
 import { blankLike, contentsOf, hasContents, setContents, type Contents } from './object-contents.ts';
-import { hasPrivateFields, isInstance, isNodeRef } from './user-objects.ts';
+import { isInstance } from '../../base/values/kinds.ts';
+import { isNodeRef } from './engine-objects.ts';
 
 /** The number of objects of a state that are followed, the outermost first. */
 const MAX_OBJECTS = 200;
@@ -183,7 +185,7 @@ function restore(value: object): void {
 
 function canCopy(value: object): boolean {
   if (!isInstance(value) || copyBuiltIn(value) !== undefined) return true;
-  return builtInTypeOf(value) === 'Object' && !hasPrivateFields(value);
+  return builtInTypeOf(value) === 'Object' && !factsOf(value).hasPrivateMembers;
 }
 
 /**

@@ -10,13 +10,15 @@ import { standIns } from '../../base/stand-ins.ts';
 import type { DroppedCallbacks } from '../guards/dropped-callbacks.ts';
 import { watchCallbacks, type AsyncHooks, type PromiseHooks } from './callbacks.ts';
 import { CLOCKS } from './clocks.ts';
+import { COLLECTOR } from './collector.ts';
 import { CONSOLE } from './console.ts';
 import { EXITS } from './exit.ts';
 import { forwarders, ORIGINAL } from './forwarders.ts';
 import type { HostFunction, Owner, Replacement } from './functions.ts';
-import { LOCAL_FUNCTIONS } from './locale.ts';
+import { PLACE } from './locale.ts';
 import { holderOf, Patch, type Properties } from './patch.ts';
 import { RANDOMNESS } from './random.ts';
+import { TIMELINE } from './timeline.ts';
 import { GLOBAL_TIMERS, OTHER_CALLBACKS } from './timers.ts';
 import type { AsyncResourceClass, SimulatedHost } from './simulated-host.ts';
 
@@ -216,15 +218,20 @@ const slotsOf = (owners: readonly Owner[]): Slots =>
     .toSorted((a, b) => b.path.length - a.path.length)
     .map((owner) => ({ owner, slots: Object.entries(owner.replacements).map((entry) => new Slot(owner, ...entry)) }));
 
-const ALL = slotsOf([
+/** All that comes from the host to an actor. Async nodes add their I/O. */
+export const HOST_TABLE: readonly Owner[] = [
   ...RANDOMNESS,
   ...CLOCKS,
-  ...LOCAL_FUNCTIONS,
+  TIMELINE,
+  ...PLACE,
+  ...COLLECTOR,
   CONSOLE,
   GLOBAL_TIMERS,
   ...OTHER_CALLBACKS,
   ...EXITS,
-]);
+];
+
+const ALL = slotsOf(HOST_TABLE);
 const BESIDE_PROGRAMS = ALL.filter(({ owner }) => owner === GLOBAL_TIMERS || EXITS.includes(owner));
 const further = new WeakMap<readonly Owner[], Slots>();
 

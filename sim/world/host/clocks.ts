@@ -1,9 +1,7 @@
 /** The host's clocks, which show virtual time during a run. */
 import { valueAt } from '../../base/collections.ts';
-import { withUtcMark } from '../../base/local-time.ts';
-import { isObject } from '../../base/objects.ts';
-import { callingStub, type HostFunction, type Owner, type Replacement, type Substitute } from './functions.ts';
-import type { SimulatedHost } from './simulated-host.ts';
+import { dateArguments, parseDate } from '../../base/local-functions.ts';
+import { callingStub, notConstructed, type Owner, type Replacement, type Substitute } from './functions.ts';
 
 const clock = (name: string, call: Substitute): Replacement => ({ call, stubbed: callingStub('host-time', name) });
 
@@ -12,6 +10,17 @@ const unused: Replacement = {
   call: (_host, args, original, self) =>
     Object.fromEntries(Object.keys(Reflect.apply(original, self, args) as object).map((field) => [field, 0])),
 };
+
+const ofRealProcess =
+  (name: string): Substitute =>
+  (host, args, original, self) => {
+    host.noteGap(
+      'host-time',
+      name,
+      `${name} describes the real process, so the run may not repeat: use performance.now()`,
+    );
+    return Reflect.apply(original, self, args);
+  };
 
 const eventLoopUtilization: Substitute = (host, args) => {
   const [last, first] = args as ({ readonly idle: number } | undefined)[];
@@ -35,26 +44,25 @@ const hrtime: Substitute = (host, args, original) => {
  */
 const performanceNow: Substitute = (host) => host.monotonic / 1_000 || Number.MIN_VALUE;
 
-const inUtc = (text: string): string => withUtcMark(text) ?? text;
+type Parse = (text: string) => number;
 
-function dateArguments(host: SimulatedHost, args: unknown[], original: HostFunction): unknown[] {
-  if (args.length === 0) return [host.unixMs];
-  if (args.length > 1) return [Reflect.apply(Reflect.get(original, 'UTC'), original, args)];
-  return typeof args[0] === 'string' ? [inUtc(args[0])] : args;
-}
+/** The replaced `Date.parse` leaves a text with a zone alone. */
+const dateOfRun: Replacement['construct'] = (host, args, original) =>
+  dateArguments(host, args, Reflect.get(original, 'parse') as Parse);
 
-const mark: Substitute = (host, [name, options], original, self) => {
-  const { startTime = host.monotonic / 1_000, ...others } = (options ?? {}) as { startTime?: number };
-  return original.call(self, name, { ...others, startTime });
+/** A new file is as old as the node's wall clock says. */
+const fileClass: Replacement = {
+  call: notConstructed,
+  construct(host, args) {
+    const [parts, name, options] = args;
+    const { type, endings, lastModified = host.unixMs } = Object(options) as Record<string, unknown>;
+    return args.length < 2 ? args : [parts, name, { type, endings, lastModified }];
+  },
 };
 
-/** A measure without an end lasts until now. */
-const measure: Substitute = (host, [name, given, endMark], original, self) => {
-  const options = (isObject(given) ? given : { start: given }) as Record<'start' | 'end' | 'duration', unknown>;
-  const hasEnd =
-    (options.end ?? endMark) !== undefined || (options.start !== undefined && options.duration !== undefined);
-  if (hasEnd) return original.call(self, name, given, endMark);
-  return original.call(self, name, { ...options, end: host.monotonic / 1_000 });
+const markClass: Replacement = {
+  call: notConstructed,
+  construct: (host, [name, options]) => [name, { startTime: host.monotonic / 1_000, ...(options as object) }],
 };
 
 /** The time at which each event of a run was created. Node's own events get theirs when it is first read. */
@@ -64,7 +72,7 @@ const timeStamp: Substitute = (host, _args, _original, event) =>
   valueAt(eventTimes, event as object, () => host.monotonic / 1_000);
 
 const eventClass: Replacement = {
-  call: (_host, args, original, self) => Reflect.apply(original, self, args),
+  call: notConstructed,
   create(host, instance) {
     const event = instance();
     eventTimes.set(event, host.monotonic / 1_000);
@@ -72,38 +80,13 @@ const eventClass: Replacement = {
   },
 };
 
-/** `Intl.DateTimeFormat` formats the current time if it gets no date. */
-const FORMATTING: Owner['replacements'] = {
-  format: {
-    isGetter: true,
-    call(host, _, original, self) {
-      const format = original.call(self) as HostFunction;
-      return (date: unknown) => format(date === undefined ? host.unixMs : date);
-    },
-  },
-  formatToParts: { call: (host, [date = host.unixMs], original, self) => original.call(self, date) },
-};
-
-type TemporalValue = Readonly<Record<string, HostFunction>>;
-
-/** The class `Temporal.Instant` is reached through the real reading, because this folder uses no global clock. */
-function instantOf(host: SimulatedHost, real: unknown): unknown {
-  const type = (real as object).constructor as unknown as TemporalValue;
-  return type['fromEpochMilliseconds']?.(host.unixMs);
-}
-
-const zoned: Substitute = (_host, [zone = 'UTC'], _original, now) =>
-  ((now as TemporalValue)['instant'] as () => TemporalValue)()['toZonedDateTimeISO']?.(zone);
-
-const plain = (method: string): Replacement => ({ call: (...call) => (zoned(...call) as TemporalValue)[method]?.() });
-
 export const CLOCKS: readonly Owner[] = [
   {
     path: ['Date'],
     isNative: true,
     replacements: {
       now: clock('Date.now', (host) => host.unixMs),
-      parse: { call: (_, [text], original) => original(inUtc(`${text as string}`)) },
+      parse: { call: (host, [text], original) => parseDate(host, `${text as string}`, original as Parse) },
     },
   },
   {
@@ -112,7 +95,7 @@ export const CLOCKS: readonly Owner[] = [
     replacements: {
       Date: {
         ...clock('Date', (host, _, original) => String(Reflect.construct(original, [host.unixMs]))),
-        construct: dateArguments,
+        construct: dateOfRun,
       },
     },
   },
@@ -121,9 +104,10 @@ export const CLOCKS: readonly Owner[] = [
     replacements: {
       now: clock('performance.now', performanceNow),
       timeOrigin: { isGetter: true, call: (host) => host.timeOrigin },
-      mark: { call: mark },
-      measure: { call: measure },
       eventLoopUtilization: { call: eventLoopUtilization },
+      timerify: { call: (_host, [timed]) => timed },
+      nodeTiming: { isGetter: true, call: ofRealProcess('performance.nodeTiming') },
+      toJSON: { call: ofRealProcess('performance.toJSON') },
     },
   },
   {
@@ -136,22 +120,15 @@ export const CLOCKS: readonly Owner[] = [
       hrtime: clock('process.hrtime', hrtime),
       uptime: clock('process.uptime', (host) => host.monotonic / 1e6),
       cpuUsage: unused,
+      threadCpuUsage: unused,
       resourceUsage: unused,
     },
   },
   { path: ['node:os'], replacements: { uptime: clock('os.uptime', (host) => host.monotonic / 1e6) } },
   { path: ['Event', 'prototype'], replacements: { timeStamp: { call: timeStamp, isGetter: true } } },
-  { path: [], replacements: { Event: eventClass, CustomEvent: eventClass } },
-  { path: ['Intl', 'DateTimeFormat', 'prototype'], isNative: true, replacements: FORMATTING },
   {
-    path: ['Temporal', 'Now'],
-    replacements: {
-      instant: clock('Temporal.Now.instant', (host, _, original) => instantOf(host, original())),
-      timeZoneId: { call: () => 'UTC' },
-      zonedDateTimeISO: { call: zoned },
-      plainDateTimeISO: plain('toPlainDateTime'),
-      plainDateISO: plain('toPlainDate'),
-      plainTimeISO: plain('toPlainTime'),
-    },
+    path: [],
+    replacements: { Event: eventClass, CustomEvent: eventClass, File: fileClass, PerformanceMark: markClass },
   },
+  { path: ['node:buffer'], replacements: { File: fileClass } },
 ];

@@ -1,10 +1,11 @@
 /** The host's console, which writes to the output of a run. */
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson } from '../../base/values/json.ts';
 import { isObject } from '../../base/objects.ts';
 import type { Owner, Replacement } from './functions.ts';
 import type { PrintedLine } from '../output.ts';
 import type { SimulatedHost } from './simulated-host.ts';
-import { Snapshots } from '../snapshots.ts';
+import type { Snapshots } from '../../base/values/snapshots.ts';
+import { snapshotsOf } from '../guards/engine-objects.ts';
 
 const MARKS = /%[sdifjoOc%]/g;
 
@@ -48,7 +49,7 @@ export function print({ node, world }: SimulatedHost, stream: PrintedLine['strea
   const subject = node ?? world.nodes[0];
   if (world.isScreening || world.guards.isObserving || subject === undefined) return;
   if (node?.eventLoop?.process.hasExited === true) return;
-  const text = formatted(values, new Snapshots(subject));
+  const text = formatted(values, snapshotsOf(subject));
   world.output.print({ at: world.now, node: node?.id ?? '(checks)', stream, text });
   if (node !== undefined) world.trace?.at('note', node, `${stream}: ${text}`, world.queue.currentCause);
 }

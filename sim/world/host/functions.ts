@@ -40,3 +40,6 @@ export const callingStub =
     if (host.substitutions === substitutions) host.noteStub(code, name);
     return result;
   };
+
+/** The `call` of a class, which throws without `new` as usual. */
+export const notConstructed: Substitute = (_host, args, original, self) => Reflect.apply(original, self, args);

@@ -11,6 +11,7 @@ import { DroppedCallbacks } from '../guards/dropped-callbacks.ts';
 import type { HostTimer } from './timer.ts';
 import type { Node } from '../node.ts';
 import type { World } from '../world.ts';
+import { DEFAULT_LOCALE, UTC, type Place } from '../../base/local-functions.ts';
 
 /** 2030-01-01T00:00:00Z, the default start of programs too. */
 const EPOCH_MS = 1_893_456_000_000;
@@ -34,7 +35,11 @@ export type AsyncResourceClass = new (type: string) => {
   runInAsyncScope(callback: unknown, ...args: unknown[]): unknown;
 };
 
-export class SimulatedHost {
+export class SimulatedHost implements Place {
+  readonly zone = UTC;
+  readonly locale = DEFAULT_LOCALE;
+  /** Set if it serves the top level of modules, and no run. */
+  isLoading = false;
   readonly world: World;
   readonly dropped = new DroppedCallbacks(this);
   /** The pending timers that have been converted to a number. */
@@ -117,7 +122,7 @@ export class SimulatedHost {
 
   /** The wall-clock time at which `monotonic` was 0, in milliseconds since 1970. */
   get timeOrigin(): number {
-    return this.epochMs + (this.node?.clock.start.wall ?? this.lastRead?.clock.start.at ?? 0) / 1_000;
+    return this.epochMs + (this.node?.clock.wallAtStart ?? this.lastRead?.clock.start.at ?? 0) / 1_000;
   }
 
   private get epochMs(): number {

@@ -9,6 +9,7 @@ import { SleepOp } from '../call.ts';
 import { CheckTimers, type Wait } from './check-timers.ts';
 import type { Node } from '../node.ts';
 import type { SimulatedHost } from './simulated-host.ts';
+import { HANDLE } from '../../base/values/kinds.ts';
 
 export type TimerKind = 'setTimeout' | 'setInterval' | 'setImmediate';
 
@@ -35,6 +36,7 @@ function nameOf(kind: TimerKind, [first, wrapper, caller]: readonly Frame[]): st
 
 /** All fields are private, because a handle is often a part of a node's state, which digests and reports read. */
 export class HostTimer {
+  static readonly [HANDLE] = true;
   readonly #host: SimulatedHost;
   /** Undefined if a check has set the timer. */
   readonly #node: Node | undefined;

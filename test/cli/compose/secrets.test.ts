@@ -2,11 +2,9 @@
 import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
-import { septetBytes } from '../../../reports/packing/septets.ts';
-import { unpackTrace } from '../../../reports/packing/trace-columns.ts';
 import { runOrrery } from '../../support/command.ts';
+import { contentOf } from '../../support/report-content.ts';
 import { API, projects } from './project.ts';
 
 const project = projects();
@@ -72,20 +70,6 @@ require('http').createServer((_, response) => {
   response.setHeader('x-key', values[0]).end(JSON.stringify({ leak }));
 }).listen(3000);`,
 };
-
-/** Returns the text of a file, with the data that an HTML report embeds. */
-function contentOf(path) {
-  const text = readFileSync(path, 'utf8');
-  const blocks = Object.fromEntries(
-    [...text.matchAll(/id="([\w-]+)" data-encoding="gzip-septets">([^]*?)<\/script>/g)].map(([, id, packed]) => [
-      id,
-      gunzipSync(septetBytes(packed)),
-    ]),
-  );
-  const columns = blocks['trace-columns'];
-  const details = columns ? unpackTrace({ columns, texts: String(blocks['trace-texts']) }).detail.values() : [];
-  return [text, ...Object.values(blocks), ...details].join('\n');
-}
 
 function commandsIn(cwd, secrets = SECRETS) {
   const printed = [];

@@ -2,7 +2,7 @@
  * A standalone disk for engine tests. It can lose power after any write, and keep any subset of the unsynced writes.
  */
 import type { EngineDisk } from '../../../models/index.ts';
-import { copyOf } from '../../../sim/base/json.ts';
+import { copyOf } from '../../../sim/base/values/copy-of.ts';
 
 /** Thrown from the write during which the power fails. */
 export class PowerLost extends Error {}

@@ -1,6 +1,6 @@
 /** A manually driven engine, and the reference map that it must match. */
 import type { EngineChange, EngineHost, EngineState, EngineWork, StorageEngine } from '../../../models/index.ts';
-import { canonicalJson } from '../../../sim/base/json.ts';
+import { canonicalJson } from '../../../sim/base/values/json.ts';
 import { CrashingDisk, PowerLost, type Fate } from './crashing-disk.ts';
 
 export interface Driven<S extends EngineState> extends EngineHost<S> {

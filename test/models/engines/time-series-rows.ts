@@ -9,7 +9,7 @@ import {
   type ScanRange,
   type StorageEngine,
 } from '../../../models/index.ts';
-import { canonicalJson } from '../../../sim/base/json.ts';
+import { canonicalJson } from '../../../sim/base/values/json.ts';
 
 /**
  * All keys that the tests use, in order. Some map to one series, far enough apart to produce chunks, blocks and merges.

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { databasesIn } from '../../../programs/clients/load/databases.ts';
 import { serviceStatesIn, UnrestorableState } from '../../../programs/clients/load/service-state.ts';
+import { asHost } from '../../../programs/os/base/as-host.ts';
 import { gateOf } from '../../../programs/calls/gate.ts';
 import { postgres } from '../../../entries/programs.ts';
 import { ms } from '../../../sim/index.ts';
@@ -43,7 +44,8 @@ export function scripted(folder) {
       if (!(error instanceof UnrestorableState)) throw error;
       results[i] = { unrestorable: error.message };
     }
-    if (i === steps.findLastIndex(({ sql }) => !sql)) writeFileSync(`${folder}/results.json`, JSON.stringify(results));
+    if (i === steps.findLastIndex(({ sql }) => !sql))
+      asHost(() => writeFileSync(`${folder}/results.json`, JSON.stringify(results)));
   };
   const driver = (world) => ({
     reports: {},

@@ -1,6 +1,6 @@
 /** Finds the complaints in an error response. Applications wrap a library's errors freely, so every part is offered. */
 import { isRecord } from '../../../../sim/base/objects.ts';
-import { asList, parseJson, type Fields } from '../json/fields.ts';
+import { asList, type Fields } from '../json/fields.ts';
 import { ajv } from './ajv.ts';
 import { classValidator } from './class-validator.ts';
 import { applyRules, joinPath, type Complaint, type ErrorFormat } from './complaint.ts';
@@ -16,6 +16,7 @@ import { sails } from './sails.ts';
 import { sequelize } from './sequelize.ts';
 import { yup } from './yup.ts';
 import { zod } from './zod.ts';
+import { parseJson } from '../../../../sim/base/values/json-text.ts';
 
 /** The first format that recognises a part reads it. */
 const FORMATS: readonly ErrorFormat[] = [

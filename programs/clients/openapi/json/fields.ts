@@ -8,12 +8,3 @@ export const asFields = (value: unknown): Fields => (isRecord(value) ? value : {
 export const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 export const asText = (value: unknown): string => (typeof value === 'string' ? value : '');
 export const asNumber = (value: unknown): number | undefined => (Number.isFinite(value) ? Number(value) : undefined);
-
-/** Returns undefined if the text is not JSON. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
