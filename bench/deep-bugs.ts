@@ -10,15 +10,16 @@
  *
  * It exits with 1 if a fixed variant has either, or a run ends with an error, and with 2 for an invalid option.
  */
-import { ConfigError, type Scenario } from '../sim/index.ts';
+import { ConfigError, inOwnTurn, type Scenario } from '../sim/index.ts';
 import { loadEngine, type Engine } from './deep-bugs/engines.ts';
 import type { FindingOptions } from './deep-bugs/first-finding.ts';
+import { SLOW_BUGS } from './deep-bugs/index.ts';
 import { readOptions } from './deep-bugs/options.ts';
 import { resultTable, timeTable } from './deep-bugs/table.ts';
 
 /** Returns the number of schedules to the first finding. An error is a defect of the model, so it counts as a miss. */
 function schedulesToFinding(engine: Engine, name: string, options: FindingOptions): number | undefined {
-  const bug = engine.DEEP_BUGS.find((one) => one.name === name) as Scenario;
+  const bug = engine.ALL_BUGS.find((one) => one.name === name) as Scenario;
   const finding = engine.firstFinding(bug, options);
   if (finding === undefined) return undefined;
   const { index, error, status, violated, undecided } = finding;
@@ -38,7 +39,7 @@ async function measure(): Promise<void> {
   const own = await loadEngine();
   const columns = strategies.map((strategy) => ({ label: strategy as string, engine: own, strategy }));
   if (base !== undefined) columns.unshift({ label: 'base', engine: await loadEngine(base), strategy: 'alternate' });
-  const results = bugs.map(({ name }) => {
+  const measureBug = ({ name }: Scenario) => {
     process.stderr.write(`${name} …\n`);
     for (const { engine, strategy } of columns)
       schedulesToFinding(engine, name, { seed: 'warm-up', strategy, fixed: true, most: WARM_UP });
@@ -58,9 +59,12 @@ async function measure(): Promise<void> {
       schedules: columns.map((_, i) => rounds.map((round) => round[i]!.schedules)),
       milliseconds: columns.map((_, i) => rounds.map((round) => round[i]!.milliseconds)),
     };
-  });
+  };
+  const results = await inOwnTurn(() => bugs.map(measureBug));
   const labels = columns.map(({ label }) => label);
-  process.stdout.write(`\n${resultTable(results, labels, most)}\n${timeTable(results, labels)}`);
+  const groups = Map.groupBy(results, ({ bug }) => SLOW_BUGS.some(({ name }) => name === bug));
+  for (const group of groups.values())
+    process.stdout.write(`\n${resultTable(group, labels, most)}\n${timeTable(group, labels)}`);
 }
 
 try {

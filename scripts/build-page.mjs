@@ -11,7 +11,7 @@
  * Usage: node scripts/build-page.mjs folder
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { native } from './native-stdlib.mjs';
@@ -31,6 +31,21 @@ const shared = {
   // Only async nodes use it, and no page includes them.
   logOverride: { 'empty-import-meta': 'silent' },
   metafile: true,
+};
+
+/** A browser cannot interrupt code, so it never calls the exports of these modules. */
+const NODE_ONLY = {
+  'repair.ts': 'inOwnAsyncContext, repairProcess',
+  'sampler.ts': 'placeIn, returnsWhileSampled, sharedSampler',
+  'timed-guard.ts': 'TimedGuard',
+};
+
+const withoutInterruption = {
+  name: 'without-interruption',
+  setup: (bundle) =>
+    bundle.onLoad({ filter: /hangs[/\\](repair|sampler|timed-guard)\.ts$/ }, ({ path }) => ({
+      contents: `export let ${NODE_ONLY[basename(path)]};`,
+    })),
 };
 
 /**
@@ -57,7 +72,7 @@ async function engineWith(modules, names) {
     write: false,
     // immer reads NODE_ENV. Nothing else uses a Node global.
     define: { 'process.env.NODE_ENV': '"production"' },
-    plugins: [native],
+    plugins: [native, withoutInterruption],
   });
   const [output] = Object.values(metafile.outputs);
   const used = Object.entries(output?.inputs ?? {})

@@ -10,7 +10,7 @@ export const ROOT = fileURLToPath(new URL('..', import.meta.url));
  * Minification settings for code that Node compiles at each start. Identifiers are kept for messages and stack traces.
  * Lines stay short, because Node prints the line on which an error was thrown.
  */
-export const SHORT = { minifyWhitespace: true, minifySyntax: true, lineLimit: 160 };
+export const SHORT = { minifyWhitespace: true, minifySyntax: true, lineLimit: 280 };
 
 const FOLDERS = [
   'sim',

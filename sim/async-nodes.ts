@@ -32,7 +32,7 @@ export interface NodeFile {
   readonly config?: unknown;
   /**
    * Makes the node a browser tab at `http://localhost/`. It gets the browser's builds of packages, and globals such as `window`.
-   * A crash closes the tab, which keeps `localStorage` and IndexedDB.
+   * A crash closes the tab, which keeps `localStorage` and IndexedDB. A `kill` can lose the last 5 s of `localStorage`.
    * @defaultValue `false`
    */
   readonly browser?: boolean;
@@ -43,11 +43,6 @@ export interface AsyncNodeOptions<S = Untyped>
   extends
     WebOptions,
     Pick<NodeOptions<never, never>, 'zone' | 'region' | 'component' | 'disk' | 'clock' | 'ntp' | 'bootTime'> {
-  /**
-   * Whether a search also fills the node's disk and fails its fsync, so that `storage` rejects.
-   * @defaultValue `false`
-   */
-  readonly storageErrors?: boolean;
   /**
    * The effect of `process.exit` and `process.abort`: the run fails, the node stays down, or it boots again after its `bootTime`.
    * An exit loses the node's memory, but no write.
@@ -75,7 +70,6 @@ const OPTIONS: OptionFields<AsyncNodeOptions> = {
   clock: true,
   ntp: true,
   bootTime: true,
-  storageErrors: true,
   onExit: true,
   defaultChecks: true,
   phase: true,
@@ -124,7 +118,6 @@ export function asyncNodes<S = Untyped, P = AnyProtocol>(
   return names.map((name) => {
     const given = typeof options === 'function' ? options(name) : options;
     const {
-      storageErrors = false,
       onExit = 'fail',
       phase,
       defaultChecks,
@@ -133,15 +126,12 @@ export function asyncNodes<S = Untyped, P = AnyProtocol>(
       giveUpAfter,
       ...rest
     } = checkOptions(given, OPTIONS, 'asyncNodes');
-    if (typeof storageErrors !== 'boolean')
-      throw new ConfigError('asyncNodes.storageErrors', storageErrors, 'true or false');
     oneOf(onExit, ['fail', 'stop', 'restart'], 'asyncNodes.onExit');
     if (phase !== undefined && typeof phase !== 'function')
       throw new ConfigError('asyncNodes.phase', phase, 'a function that returns the phase of a state');
     const traits: AsyncTraits = {
       isInline: typeof main === 'function',
       main,
-      storageErrors,
       mayExit: onExit !== 'fail',
     };
     const restarts = onExit === 'restart' && { supervisor: { first: 0 } };

@@ -100,6 +100,7 @@ export { exercise, type ExerciseSpec } from './exercise/exercise.ts';
 export type {
   Actions,
   CallArguments,
+  ClosingOptions,
   ExerciseTools,
   Fake,
   FakeOptions,

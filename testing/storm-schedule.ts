@@ -7,7 +7,7 @@ import { hasOnlyInvariants, measuresRecovery, usualQuietTime } from '../sim/run/
 import { pilotRun } from '../sim/run/pilot.ts';
 import type { Scenario } from '../sim/run/scenario.ts';
 import type { NemesisOf } from '../sim/run/topology-of.ts';
-import type { FanOuts } from '../sim/search/strategies/broadcasts.ts';
+import type { Pace } from '../sim/search/slow/pace.ts';
 import { SearchSpace } from '../sim/search/strategies/search.ts';
 import { Storm } from '../sim/search/strategies/storm.ts';
 
@@ -27,10 +27,11 @@ interface StormOptions {
 
 const SMALLER_STORMS = 100;
 
-/** Leaves out bare quorums. Their lists of messages suit only one seed, and the arbitraries do not shrink them. */
+/** Leaves out the slow worlds that list messages. Such a list suits only one seed, and the arbitraries do not shrink it. */
 class PropertySpace extends SearchSpace {
-  protected override broadcasts(): FanOuts {
-    return new Map();
+  protected override pace(): Pace {
+    const pace = super.pace();
+    return { ...pace, broadcasts: new Map(), timeouts: [], periods: [...pace.timeouts, ...pace.periods] };
   }
 }
 

@@ -6,7 +6,7 @@ import { bundled } from '../base/bundled.ts';
 import type { firstFinding } from './first-finding.ts';
 
 export interface Engine {
-  readonly DEEP_BUGS: readonly Scenario[];
+  readonly ALL_BUGS: readonly Scenario[];
   readonly firstFinding: typeof firstFinding;
 }
 

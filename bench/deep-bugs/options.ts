@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ConfigError, oneOf, type Scenario, type SearchStrategy } from '../../sim/index.ts';
 import { SEARCH_STRATEGIES } from '../../sim/search/strategies/strategy.ts';
-import { DEEP_BUGS } from './index.ts';
+import { ALL_BUGS } from './index.ts';
 
 export interface Options {
   readonly bugs: readonly Scenario[];
@@ -50,10 +50,10 @@ export function readOptions(args: readonly string[]): Options {
   if (base !== undefined && !existsSync(join(base, 'sim/index.ts')))
     throw new ConfigError('--base', base, 'the folder of a checkout of Orrery');
   const strategies = strategy.split(',') as SearchStrategy[];
-  const known = DEEP_BUGS.map(({ name }) => name);
+  const known = ALL_BUGS.map(({ name }) => name);
   for (const name of positionals) oneOf(name, known, 'bug');
   return {
-    bugs: DEEP_BUGS.filter(({ name }) => positionals.length === 0 || positionals.includes(name)),
+    bugs: ALL_BUGS.filter(({ name }) => positionals.length === 0 || positionals.includes(name)),
     strategies: [...new Set(strategies)].map((name) => oneOf(name, SEARCH_STRATEGIES, '--strategy')),
     seeds: Array.from({ length: positiveInteger('--seeds', values.seeds) }, (_, i) => `bugs/${i + 1}`),
     most: positiveInteger('--most', values.most),

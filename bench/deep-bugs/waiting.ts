@@ -1,4 +1,4 @@
-/** Waits for calls and for the disk. */
+/** Waits for calls, for the disk and for a time. */
 import { CallError, type Context, type Flow, type Op } from '../../sim/index.ts';
 
 /** Waits for an operation, and returns undefined if it fails with a CallError. */
@@ -22,3 +22,7 @@ export function whenDurable<S>(ctx: Context<S>, action: () => void): void {
   if (ctx.disk.unsynced > 0) ctx.spawn(syncThen(ctx, action));
   else action();
 }
+
+/** Waits in an async node. */
+export const sleep = (milliseconds: number): Promise<void> =>
+  new Promise((resolve) => void setTimeout(resolve, milliseconds));

@@ -5,9 +5,11 @@ import { checkWritable } from '../../harness/host/files.ts';
 import { requireInteger } from '../../harness/host/parse-values.ts';
 import { planOf, searchName } from '../../harness/search/plan-search.ts';
 import { ResultFiles } from '../../harness/search/result-files.ts';
+import type { SearchFile } from '../../harness/search/search-file.ts';
 import type { SearchPlan } from '../../harness/search/search-plan.ts';
 import { searchFileOf } from '../../harness/search/search-results.ts';
 import { distinctWarnings } from '../../sim/base/diagnostics/warning.ts';
+import { unlessInvalid } from '../../sim/base/errors.ts';
 import { scenarioWarnings } from '../../sim/run/warnings.ts';
 import { spacesOf } from '../../sim/search/repros/neighbourhood.ts';
 import { subjectOf } from '../../sim/search/results/tally.ts';
@@ -75,14 +77,19 @@ export async function measureTolerances(
     const search = new ToleranceSearch(space, { ...plan, subject, readsWallClock: readers.nodes.length > 0 });
     const run = new ToleranceRun(search, pool, limit);
     restoreSignals = handleSignals(run, terminal);
-    const broken = await withProgress(run, terminal, args, () => run.run()).catch((error: unknown) => ({ error }));
-    if (broken && search.tally.schedules === 0) throw broken.error;
-    const end = { summary: search.summary, isOver: !broken && !run.interrupted, isExhausted: true, unexamined: 0 };
     const name = `${searchName(plan)}-tolerances`;
     const files = new ResultFiles(join(out, `${name}.search.json`), one);
+    const soFar = (isOver: boolean): SearchFile => ({
+      ...searchFileOf({ summary: search.summary, isOver, isExhausted: true, unexamined: 0 }, plan, out),
+      name,
+    });
+    // If a file cannot be written, the last attempt reports that, after the results.
+    const measure = (): Promise<void> => run.run(() => unlessInvalid(() => files.write(soFar(false))));
+    const broken = await withProgress(run, terminal, args, measure).catch((error: unknown) => ({ error }));
+    if (broken && search.tally.schedules === 0) throw broken.error;
     const notices = distinctWarnings([...scenarioWarnings(scenario, params), ...run.warnings]);
     const outputs = { files, one, pages, policy, notices, reporters, verbose, warm: { pool, limit: Infinity } };
-    const exitCode = await deliverSearch({ ...searchFileOf(end, plan, out), name }, outputs, terminal);
+    const exitCode = await deliverSearch(soFar(!broken && !run.interrupted), outputs, terminal);
     if (broken) throw broken.error;
     return run.interrupted ? ExitCode.interrupted : exitCode;
   } catch (error) {

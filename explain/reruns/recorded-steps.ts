@@ -3,6 +3,7 @@ import type { RunResult, Scenario } from '../../sim/index.ts';
 import { proofSteps } from '../proof/proof-steps.ts';
 import { accountOf, stepsOf } from '../trace/steps.ts';
 import { withHandlerLines } from './handler-lines.ts';
+import { neededFreedom } from './needed-freedom.ts';
 import type { EvidenceOptions } from './passing-run.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 import { hasPrograms } from '../base/programs.ts';
@@ -49,6 +50,7 @@ export function withSteps(
   const { steps, handlers } = accountOf(
     whole,
     isExpected || !bisects ? undefined : pointOfNoReturn(whole, scenario, trace, budget),
+    bisects ? neededFreedom(whole, scenario) : undefined,
   );
   return { ...result, steps: withHandlerLines(steps, handlers, whole, scenario, readSource) };
 }

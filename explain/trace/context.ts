@@ -4,6 +4,7 @@ import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { Step } from '../../sim/run/report-step.ts';
 import type { RunResult } from '../../sim/run/result.ts';
+import type { Freedom } from '../../sim/world/freedoms.ts';
 import type { Loss } from '../facts/data-loss.ts';
 import type { TraceReader } from '../facts/trace-reader.ts';
 
@@ -26,6 +27,8 @@ export interface StepContext {
   readonly loss: Loss | undefined;
   /** The point of no return, if one was found. */
   readonly decisiveAt: Micros | undefined;
+  /** A freedom of the platform that the failure needs. */
+  readonly freedom?: Freedom | undefined;
 }
 
 /** Returns the last row at time `at` on one of these nodes, or on any node if none is given. Returns 0 if there is none. */

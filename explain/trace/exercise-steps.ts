@@ -50,14 +50,15 @@ export function exerciseSteps(result: RunResult): readonly Step[] {
   const { spans } = result.exercise ?? EMPTY;
   const { moments, omitted } = exerciseMoments(result);
   return moments.map((events, i): Step => {
-    const [{ at, kind, span, text, check, row }] = events;
+    const [{ at, kind, span, text, check, during, row }] = events;
     const source = events.findLast((one) => one.source !== undefined)?.source;
     const { label, kind: owner } = spans[span ?? -1] ?? {};
     const changes = i === 0 && omitted > 0 ? [`this step follows ${counted(omitted, 'omitted step')}`] : undefined;
     const base = { number: i + 1, at, row, ...(source && { source }), ...(changes && { changes }) };
     if (kind === 'violation') {
-      const briefText = `“${check}” is violated`;
-      return { ...base, kind, text: `${briefText}: ${text}`, briefText };
+      const violated = `“${check}” is violated`;
+      const briefText = during === undefined ? violated : `${violated} during ${during}`;
+      return { ...base, kind, text: `${violated}: ${text}`, briefText };
     }
     const sentence = events.map((one) => one.text).join(', and ');
     const stepKind = owner === 'call' ? 'operation' : owner === 'fake' ? 'event' : 'note';

@@ -7,6 +7,7 @@ import { faultLine } from '../facts/data-loss.ts';
 import { faultEnd } from '../facts/fault-window.ts';
 import type { TraceReader } from '../facts/trace-reader.ts';
 import type { Draft, StepContext } from './context.ts';
+import { latenessText } from './lateness.ts';
 
 const MAX_FAULTS = 4;
 /** Of faults that are equally close, a short one says more. This fraction of a fault's length counts as distance. */
@@ -49,13 +50,14 @@ function lostWritesText({ lostWritesOn: nodes = [] }: FaultOutcome, verdict: Ver
   return `, which discards unsynced writes on ${nodes.length > 3 ? counted(nodes.length, 'node') : nodes.join(', ')}`;
 }
 
-function faultStep({ reader, verdict }: StepContext, fault: FaultOutcome): Draft {
+function faultStep(context: StepContext, fault: FaultOutcome): Draft {
+  const { reader, verdict } = context;
   const endless = fault.stays === true ? ', which never heals' : '';
   const lasts = fault.until === undefined ? endless : ` for ${length(fault.until - fault.at)}`;
   return {
     at: fault.at,
     kind: 'fault',
-    text: faultLine(fault) + lasts + lostWritesText(fault, verdict),
+    text: faultLine(fault) + lasts + latenessText(context, fault) + lostWritesText(fault, verdict),
     ...(fault.nodes[0] === undefined ? {} : { node: fault.nodes[0] }),
     row: reader === undefined ? 0 : faultRow(reader, fault),
     fault: fault.id,

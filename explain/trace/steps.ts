@@ -7,6 +7,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Step, StepKind } from '../../sim/run/report-step.ts';
 import type { RunResult } from '../../sim/run/result.ts';
+import type { Freedom } from '../../sim/world/freedoms.ts';
 import { memoize } from '../base/memoize.ts';
 import { causalPast } from '../facts/causal-past.ts';
 import { headline } from '../facts/headline.ts';
@@ -17,7 +18,7 @@ import type { Draft, StepContext } from './context.ts';
 import { eventSteps, type EventSteps } from './event-steps.ts';
 import { exerciseSteps } from './exercise-steps.ts';
 import { faultSteps, healSteps, matters } from './fault-steps.ts';
-import { endStep, exitSteps, overloadSteps, programNoteSteps, unansweredSteps } from './symptom-steps.ts';
+import { endStep, exitSteps, freedomSteps, overloadSteps, programNoteSteps, unansweredSteps } from './symptom-steps.ts';
 import { witnessSteps, type WitnessSteps } from './witness-steps.ts';
 import { readerOf } from '../facts/trace-reader.ts';
 
@@ -51,8 +52,8 @@ interface Account<S> extends Pick<EventSteps, 'handlers'> {
   readonly steps: readonly S[];
 }
 
-/** Selects the steps. They include the event at `decisiveAt`, which is the point of no return. */
-export function accountOf(result: RunResult, decisiveAt?: Micros): Account<Step> {
+/** Selects the steps. They include the event at `decisiveAt`, which is the point of no return, and the `freedom`. */
+export function accountOf(result: RunResult, decisiveAt?: Micros, freedom?: Freedom): Account<Step> {
   if (result.exercise !== undefined) return { steps: exerciseSteps(result), handlers: new Map() };
   const { verdict, at, acknowledged, loss } = headline(result);
   const reader = result.trace === undefined ? undefined : readerOf(result.trace);
@@ -64,6 +65,7 @@ export function accountOf(result: RunResult, decisiveAt?: Micros): Account<Step>
     acknowledged,
     loss,
     decisiveAt,
+    freedom,
   };
   const { steps: all, handlers } = draftsOf(context);
   const decisive = all.find(({ at, kind }) => at === decisiveAt && kind !== 'violation');
@@ -102,6 +104,7 @@ function draftsOf(context: StepContext): Account<Draft> {
     ...programNoteSteps(context, since),
     ...symptoms,
     ...connectionSteps(context),
+    ...freedomSteps(context),
     ...(isOrderingFailure(result) ? [] : healSteps(context).filter(({ at }) => at <= until)),
   ];
   const most =

@@ -31,6 +31,16 @@ export function exitSteps({ result, reader, until }: StepContext): Draft[] {
   }));
 }
 
+/** The step has the node's first row at that instant, so that it precedes what the node makes of it. */
+export function freedomSteps({ freedom, reader }: StepContext): Draft[] {
+  if (freedom === undefined) return [];
+  const { at, node, text } = freedom;
+  const last = rowOn(reader, at, [node]);
+  let row = reader === undefined || last === 0 ? 0 : reader.firstAt(at);
+  while (row < last && reader?.row(row).node !== node) row++;
+  return [{ at, kind: 'event', text: `${node} ${text}`, node, row }];
+}
+
 /** Returns the last lines that the programs in the witness logged before the failure. */
 export function programNoteSteps(context: StepContext, since: Micros): Draft[] {
   const { reader, until, verdict, result } = context;

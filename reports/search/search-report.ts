@@ -259,6 +259,10 @@ function totalSections(entry: SearchEntry, outline: Outline, checks: readonly Ch
     profile === 'none'
       ? listBlock('faults injected', isExercise ? [] : 'none; only the seed varies')
       : verboseOnly(listBlock('faults injected', isExercise ? [] : faultTimeTexts(coverage, from === undefined))),
+    listBlock(
+      'allowed',
+      Object.entries(coverage.allowed ?? {}).map(([text, count]) => `${text} (${counted(count, 'time')})`),
+    ),
     joinedBlock('never reached', summary.gaps.sometimes),
     listBlock('assumed', assumptionsText(summary)),
     searchGapBlock(outline),

@@ -2,6 +2,7 @@
 import { counted, grouped } from '../../explain/base/quantity.ts';
 import { brief } from '../../explain/facts/headline.ts';
 import type { Warning } from '../../sim/base/diagnostics/warning.ts';
+import { needsBound } from '../../sim/base/timing-kinds.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import type { Tolerance, Tolerances } from '../../sim/search/results/tolerance.ts';
 import { listBlock, literalBlock, textBlock, untested } from '../model/report.ts';
@@ -40,9 +41,8 @@ export const untestedTolerances = ({ kinds }: Tolerances): readonly Warning[] =>
 
 export const exampleSections = ({ summary, findings }: SearchEntry): readonly Section[] =>
   findings.map(({ finding, replayCommand, retestCommand, page, pagePath, steps = [], isDesign = false }) => {
-    const { kind, failed, noFailure } = toleranceOf(finding, summary) ?? {};
+    const { kind, failed, suggested } = toleranceOf(finding, summary) ?? {};
     const isFailure = failsSearch(finding, summary);
-    const needsBound = kind && noFailure && (isFailure || summary.restrictions?.timing?.[kind] === undefined);
     const need = kind && failed && `with ${needText(kind, failed.amount)}`;
     return {
       ...(isFailure ? { kind: 'finding', mark: 'violated' } : { kind: 'other' }),
@@ -58,7 +58,7 @@ export const exampleSections = ({ summary, findings }: SearchEntry): readonly Se
         { style: 'steps', rows: steps, brief: [] },
         literalBlock('replay', replayCommand),
         literalBlock('retest', isFailure ? retestCommand : undefined),
-        literalBlock('assume', needsBound ? assumptionLine(kind, noFailure.amount, isDesign) : undefined),
+        literalBlock('assume', kind && suggested ? assumptionLine(kind, suggested, isDesign) : undefined),
         literalBlock('report', page, [pagePath ?? []].flat()),
       ],
     };
@@ -111,6 +111,18 @@ const BEYOND = 'none of these failures is within a declared assumption, so they 
 const EVIDENCE =
   'a search without a failure is evidence, not proof: more --schedules may fail with less, and so may two kinds together';
 
+function suggestionTexts(kinds: readonly Tolerance[], { restrictions }: SearchSummary): readonly string[] {
+  const failing = kinds.filter((one) => needsBound(one, restrictions?.timing ?? {}));
+  const open = failing.flatMap(({ kind, suggested }) => (suggested === undefined ? TIMING_NAMES[kind] : []));
+  const texts: string[] = [];
+  if (open.length < failing.length)
+    texts.push(
+      'an ordinary search has passed with all assume lines together. Kinds that break one check share its margin',
+    );
+  if (open.length > 0) texts.push(`no line for ${open.join(', ')}: no ordinary search has confirmed a bound`);
+  return texts;
+}
+
 export function toleranceSection(entry: SearchEntry, tolerances: Tolerances): Section {
   const { summary } = entry;
   const { kinds, failsWithoutBadTiming, ignoredChecks } = tolerances;
@@ -126,6 +138,7 @@ export function toleranceSection(entry: SearchEntry, tolerances: Tolerances): Se
         'ignored checks',
         ignoredChecks.filter((check) => summary.coverage.verdicts?.[check] !== undefined),
       ),
+      listBlock('assumptions', suggestionTexts(kinds, summary)),
       listBlock('note', kinds.some(({ noFailure }) => noFailure) ? EVIDENCE : []),
       listBlock('verdict', kinds.some(({ failed }) => failed) && hasPassed ? BEYOND : []),
       listBlock('settings', [...settings, ...changedTexts(entry)].join('; '), []),

@@ -42,14 +42,14 @@ export class ConnectionSegment extends Segment {
   }
 
   override lost(): void {
-    this.from.breakLater(`the connection to ${this.from.peer.node.id} timed out`, 0);
+    this.from.breakLater('timed out', 0);
     this.from.peer.orphaned();
   }
 
   override refused(): void {
     const { peer, giveUpAfter = RESET_AFTER } = this.from;
     if (peer.node.status !== 'gone' && !isSilentTo(peer.node, this.from.node)) return peer.rejects(this);
-    this.from.breakLater(`the connection to ${peer.node.id} timed out`, giveUpAfter);
+    this.from.breakLater('timed out', giveUpAfter);
     peer.node.silence?.add({ isOpen: () => !this.from.isClosed, reset: () => peer.rejects(this) });
   }
 
@@ -65,6 +65,8 @@ export abstract class End {
   readonly peer: this;
   owner: EndOwner | undefined = undefined;
   isClosed = false;
+  /** Whether it has given up its retransmissions. */
+  hasTimedOut = false;
   /** For how long it retransmits a segment, if that differs from the time of the network's streams. */
   giveUpAfter: Micros | undefined = undefined;
   /** Set if a crash of the peer has ended the connection. */
@@ -135,13 +137,15 @@ export abstract class End {
   }
 
   /** Ends the connection without a message to the peer, and notifies the node after `delay`. */
-  breakLater(why: string, delay: number): void {
+  breakLater(how: 'timed out' | 'was reset', delay: number): void {
+    const why = `the connection to ${this.peer.node.id} ${how}`;
     const loop = this.owner?.loop;
     if (loop === undefined || this.isClosed || !loop.isAlive) return;
     if (delay === 0) this.forget();
     else if (this.giveUpAfter !== undefined) this.expectAfter(delay);
     loop.begin(new Delay(delay), () => {
       if (delay > 0 && !this.forget()) return;
+      this.hasTimedOut = how === 'timed out';
       this.node.world.note(this.node, why);
       this.announce(connectionReset(why));
     });

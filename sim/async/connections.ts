@@ -129,7 +129,7 @@ export class Connections implements EndOwner {
 
   private reset(isAffected: (peer: Node) => boolean): number {
     const ends = [...this.open].filter(({ peer }) => isAffected(peer.node));
-    for (const end of ends) end.breakLater(`the connection to ${end.peer.node.id} was reset`, 0);
+    for (const end of ends) end.breakLater('was reset', 0);
     return ends.length;
   }
 

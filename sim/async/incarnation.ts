@@ -177,8 +177,11 @@ export class Incarnation {
       const copy = isRequest ? copyData(loop, value, 'the reply to', message, this.listenSite) : undefined;
       world.later(node, () => reply.succeed(copy));
     };
-    const fail = (error: unknown): void =>
-      error instanceof CallError ? world.later(node, () => reply.fail(toCallError(error))) : loop.fail(error);
+    const fail = (error: unknown): void => {
+      const isReply = error instanceof CallError && !(error.kind === 'disk' && loop.storageErrors.explain(error));
+      if (isReply) world.later(node, () => reply.fail(toCallError(error)));
+      else loop.escaped(error);
+    };
     world.guards.asyncObserver?.resumed?.(node, this.listenSite);
     const handle = (): void => void new Promise((resolve) => resolve(handler(body, sender.id))).then(answer, fail);
     loop.run(() => this.inContext(handle));

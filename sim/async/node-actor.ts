@@ -62,7 +62,7 @@ export function addHostedNode(
   { isInline, checks }: { readonly isInline: boolean; readonly checks: DefaultChecks },
   main: (loop: NodeLoop) => void,
 ): void {
-  const traits: AsyncTraits = { isInline, isExercise: true, storageErrors: false, mayExit: false };
+  const traits: AsyncTraits = { isInline, isExercise: true, mayExit: false };
   const actor = actorOf(world, name, [name], (_node, { loop }) => main(loop));
   const own = { ...actor, [ASYNC_NODE]: traits, [DEFAULT_CHECKS]: checks };
   world.node<unknown, AnyProtocol>(name, { actor: own });

@@ -59,7 +59,7 @@ export type StorageChange =
 export interface NodeStorage {
   /** Returns the value of `key`, or undefined. */
   get<T = Untyped>(key: string): Promise<T>;
-  /** Stores a value. It rejects with a `CallError` if the disk is full or its fsync fails. */
+  /** Stores a value. It rejects with a `CallError` if the disk is full or its fsync fails. If that is not caught, the node crashes. */
   put(key: string, value: unknown): Promise<void>;
   /** Removes a key, if it exists. */
   delete(key: string): Promise<void>;
@@ -135,9 +135,12 @@ export interface WebServer {
 export interface WebOptions {
   /**
    * Further host names, for all nodes. Each leads to a node or a model, or is unreachable if it is `false`. A name may have a port.
+   * `{ node: 'api', http2: true }` states that the host speaks HTTP/2, so a browser is not limited to six connections.
    * @defaultValue Only the names of the nodes.
    */
-  readonly hosts?: Readonly<Record<string, string | NodeRef | false>> | undefined;
+  readonly hosts?:
+    | Readonly<Record<string, string | NodeRef | false | { readonly node: string | NodeRef; readonly http2?: boolean }>>
+    | undefined;
   /**
    * The idle time after which the node probes a web connection, and so finds a peer that has crashed. `false` means never.
    * @defaultValue `'60s'` for the connections that it opens, or `'45s'` in a browser, and `false` for those that it accepts.
@@ -172,7 +175,8 @@ export interface AsyncNode<S = Untyped, P = AnyProtocol> {
   ): Promise<Reply<Q, M>>;
   /**
    * Handles messages and requests, with one function or one for each message. Until then, they wait. A handler's result is the
-   * reply. To answer with an error, it throws `reject(code)`. Any other exception fails the run.
+   * reply. To answer with an error, it throws `reject(code)`. An error of `storage` crashes the node, and any other
+   * exception fails the run.
    */
   listen(handler: ((message: MessageOf<P>, body: Untyped, from: string) => unknown) | AsyncHandlers<P>): void;
   /** Opens a connection to another async node. It rejects with a `CallError` if that is down, or unreachable for 15 s. */

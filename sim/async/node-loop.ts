@@ -6,6 +6,7 @@
  * no `finally` block can run.
  */
 import { SetUpError } from '../base/errors.ts';
+import { oneLine } from '../base/text.ts';
 import type { Micros } from '../base/time.ts';
 import { SleepOp } from '../world/call.ts';
 import { CallError } from '../world/call-error.ts';
@@ -21,6 +22,7 @@ import type { WebServer } from './node-api.ts';
 import { NodeProcess } from './node-process.ts';
 import { ioError } from './real-work.ts';
 import { SHOW_REMEDY, type ShownState } from './shown-state.ts';
+import { StorageErrors } from './storage-errors.ts';
 import type { Turns } from './turns.ts';
 
 /** The time of the shortest job in the thread pool. */
@@ -50,9 +52,10 @@ export class Delay extends Op<void> {
 /** The web APIs of one incarnation, which are in sim/web/. */
 export interface WebApis {
   readonly isServing: boolean;
+  readonly isBrowser: boolean;
   serve(server: WebServer): void;
-  /** `real` is Node's function. */
-  fetch(args: unknown[], real: (...args: unknown[]) => unknown): Promise<unknown>;
+  /** `real` is Node's function, and `self` the receiver of the call. */
+  fetch(args: unknown[], real: (...args: unknown[]) => unknown, self: unknown): Promise<unknown>;
   /** Returns the handler of a message, if it is an HTTP request that a model has passed on. */
   handlerOf(body: unknown): (() => Promise<unknown>) | undefined;
   /**
@@ -73,6 +76,8 @@ export class NodeLoop implements EventLoop {
   /** The number of its messages and writes so far. */
   effects = 0;
   resetConnections: EventLoop['resetConnections'] = NO_CONNECTIONS;
+  onKill: EventLoop['onKill'] = undefined;
+  readonly storageErrors = new StorageErrors(this);
   isLoading = true;
   /**
    * Whether the node has done more than load its state, so that `isLoading` ends with this turn. A read from storage counts as
@@ -146,6 +151,12 @@ export class NodeLoop implements EventLoop {
   fail(error: unknown): void {
     if (isRemovedOperation(error) || this.process.hasExited) return;
     this.failure ??= { error: error instanceof CallError ? unhandled(error) : error };
+  }
+
+  /** Handles an error that the node's code has not caught. One of its storage crashes the node, and any other fails the run. */
+  escaped(error: unknown, failure: unknown = error): void {
+    if (this.storageErrors.explain(error)) this.process.crash(`its code does not catch ${oneLine(String(error))}`);
+    else this.fail(failure);
   }
 
   /** Throws for a wrong use of the API. The run fails even if the node catches the error. */

@@ -2,7 +2,7 @@
 import { withRemedy } from '../base/guarded.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import { exitError } from '../world/host/exit.ts';
-import { exit } from '../world/process.ts';
+import { exit, restartProcess } from '../world/process.ts';
 import { isRemovedOperation, unhandled } from './errors.ts';
 import { builtIn } from './host-process.ts';
 import type { NodeLoop } from './node-loop.ts';
@@ -33,12 +33,12 @@ export class NodeProcess {
     return (this.emitter ??= new (builtIn('node:events').EventEmitter)());
   }
 
-  /** Returns false if the node has no listener for the event. An exception of a listener fails the run. */
+  /** Returns false if the node has no listener for the event. An exception of a listener is fatal. */
   emit(event: string, ...args: unknown[]): boolean {
     try {
       return !this.hasExited && this.emitter?.emit(event, ...args) === true;
     } catch (error) {
-      this.loop.fail(error);
+      this.loop.escaped(error);
       return true;
     }
   }
@@ -46,28 +46,45 @@ export class NodeProcess {
   /** As in Node, an exception is fatal unless the process has a listener for it. */
   uncaught(error: unknown): void {
     if (isRemovedOperation(error) || this.loop.hasFailed) return;
-    if (!this.emit('uncaughtException', error, 'uncaughtException')) this.loop.fail(error);
+    if (!this.emit('uncaughtException', error, 'uncaughtException')) this.loop.escaped(error);
   }
 
   rejected(reason: unknown, promise: unknown): void {
     if (isRemovedOperation(reason) || this.loop.hasFailed || this.emit('unhandledRejection', reason, promise)) return;
-    if (!this.emit('uncaughtException', reason, 'unhandledRejection')) this.loop.fail(unhandled(reason));
+    if (!this.emit('uncaughtException', reason, 'unhandledRejection')) this.loop.escaped(reason, unhandled(reason));
   }
 
   /** The rest of the turn cannot be kept from running, so it loses the use of the node's API instead. */
   exit(call: string, code: unknown): Error {
     const { node } = this.loop;
     const error = withRemedy(exitError(call), ON_EXIT);
-    if (asyncTraitsOf(node)?.mayExit !== true) this.loop.fail(error);
+    const mayExit = asyncTraitsOf(node)?.mayExit === true;
+    // A careful program stops when its storage has failed.
+    if (!mayExit && !this.loop.storageErrors.hasOccurred) this.loop.fail(error);
     // As in Node, an exit inside a listener for `exit` ends the process at once.
-    else if (this.isExiting) this.hasExited = true;
+    else if (this.isExiting) this.end(call, !mayExit);
     else {
       this.isExiting = true;
       this.emit('exit', code ?? 0);
-      this.hasExited = true;
-      node.world.later(node, () => exit(node.world, node, call));
+      this.end(call, !mayExit);
     }
     return error;
+  }
+
+  /** Ends the process, which boots again after its `bootTime`. */
+  crash(why: string): void {
+    this.end(why, true);
+  }
+
+  private end(why: string, restarts: boolean): void {
+    const { node } = this.loop;
+    const { world } = node;
+    if (this.hasExited) return;
+    this.hasExited = true;
+    world.later(node, () => {
+      exit(world, node, why);
+      if (restarts && !node.isHeld) restartProcess(world, node);
+    });
   }
 
   kill(pid: unknown, signal: unknown): true {

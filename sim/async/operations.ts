@@ -66,7 +66,12 @@ export class Operations {
       if (loop.admits('completes', output)) node.world.complete(node, id, 'ok', copyObserved(loop, output), undefined);
       return output;
     } catch (error) {
-      const isDefinite = error instanceof CallError ? error.definite : loop.effects === effects && hadNoEffect?.(error);
+      // A full disk rejects one write, and says nothing about the other effects of the work.
+      const hasOtherEffects = error instanceof CallError && error.kind === 'disk' && loop.effects > effects + 1;
+      const isDefinite =
+        error instanceof CallError
+          ? error.definite && !hasOtherEffects
+          : loop.effects === effects && hadNoEffect?.(error);
       const outcome = isDefinite ? 'fail' : 'info';
       if (loop.admits('fails'))
         node.world.complete(node, id, outcome, error instanceof CallError ? error.code : String(error), undefined);

@@ -1,4 +1,5 @@
 /** Makes the objects behind `Request` and `Response` behave alike in every run, test runner and version of Node. */
+import { withRealHost } from '../world/host/calls.ts';
 import type { Owner, Replacement } from '../world/host/functions.ts';
 import { currentLoop } from './current-loop.ts';
 import { builtIn } from './host-process.ts';
@@ -9,7 +10,7 @@ const blobInOneChunk: Replacement = {
   call(_host, args, original, self) {
     if (currentLoop() === undefined) return Reflect.apply(original, self, args);
     const pull = async (controller: ReadableByteStreamController): Promise<void> => {
-      const bytes = new Uint8Array(await (self as Blob).arrayBuffer());
+      const bytes = new Uint8Array(await withRealHost(() => (self as Blob).arrayBuffer()));
       if (bytes.length > 0) controller.enqueue(bytes);
       controller.close();
       (controller.byobRequest as ReadableStreamBYOBRequest | undefined)?.respond(0);
@@ -18,8 +19,20 @@ const blobInOneChunk: Replacement = {
   },
 };
 
+/** A browser reads a `Blob` in a later task, which ends a transaction of IndexedDB. */
+const readBlob: Replacement = {
+  call(_host, args, original, self) {
+    const loop = currentLoop();
+    const read = (): unknown => withRealHost(() => Reflect.apply(original, self, args));
+    return loop?.web?.isBrowser ? new Promise<void>((resolve) => loop.afterWork(0, resolve)).then(read) : read();
+  },
+};
+
 export const PLATFORM_OBJECTS: readonly Owner[] = [
-  { path: ['node:buffer', 'Blob', 'prototype'], replacements: { stream: blobInOneChunk } },
+  {
+    path: ['node:buffer', 'Blob', 'prototype'],
+    replacements: { stream: blobInOneChunk, arrayBuffer: readBlob, bytes: readBlob, text: readBlob },
+  },
 ];
 
 const CLASSES = [

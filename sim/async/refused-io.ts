@@ -113,7 +113,7 @@ const simulatedFetch: Replacement = {
   call(host, args, original, self) {
     const loop = currentLoop();
     if (loop === undefined) return Reflect.apply(original, self, args);
-    return loop.web?.fetch(args, original) ?? refusedFetch.call(host, args, original, self);
+    return loop.web?.fetch(args, original, self) ?? refusedFetch.call(host, args, original, self);
   },
 };
 

@@ -6,9 +6,10 @@ import { us } from '../base/time.ts';
 import { CallError } from '../world/call-error.ts';
 import { credit } from '../world/effect.ts';
 import type { Op } from '../world/op.ts';
+import { DiskDelay } from './disk-delay.ts';
 import { toError } from './errors.ts';
 import type { KeyRange, NodeStorage, StorageChange } from './node-api.ts';
-import { Delay, type NodeLoop } from './node-loop.ts';
+import type { NodeLoop } from './node-loop.ts';
 import { copyData } from './payloads.ts';
 
 interface Change {
@@ -88,6 +89,11 @@ class Store {
     if (this.removeDamage()) this.truncatedBy = failure;
   }
 
+  private failure(error: CallError, site: Error | undefined): Error {
+    this.loop.storageErrors.add(error.message);
+    return toError(error, site);
+  }
+
   /** `record` must be a copy. */
   change(record: LogRecord): Promise<void> {
     const { loop, syncing, truncatedBy } = this;
@@ -98,8 +104,8 @@ class Store {
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       // It takes some time, so that a loop of retries lets the fault end.
-      const failure = toError(error, loop.site());
-      return this.read(() => [undefined, false]).then(() => Promise.reject(failure));
+      const site = loop.site();
+      return this.read(() => [undefined, false]).then(() => Promise.reject(this.failure(error, site)));
     }
     const changes = changesOf(record);
     const fsync = disk.fsync();
@@ -112,7 +118,7 @@ class Store {
         for (const { key } of changes) if (syncing.get(key) === fsync) syncing.delete(key);
         if (!fsync.succeeded) this.recover(fsync.error as CallError);
         else if (this.truncatedBy === truncatedBy) return resolve();
-        reject(toError((fsync.error ?? this.truncatedBy) as CallError, site));
+        reject(this.failure((fsync.error ?? this.truncatedBy) as CallError, site));
       }),
     );
   }
@@ -144,9 +150,9 @@ class Store {
     const [value, isUnsynced] = query();
     const copy = disk.copy(value) as never;
     credit(disk.faults.slow);
-    const latency = Math.round(random.between(READ_LATENCY.least, READ_LATENCY.most) * disk.slowdown);
+    const latency = random.between(READ_LATENCY.least, READ_LATENCY.most);
     const needsSync = isUnsynced || this.isRecovering;
-    const wait = needsSync ? disk.fsync() : new Delay(latency);
+    const wait = needsSync ? disk.fsync() : new DiskDelay(latency);
     return new Promise((resolve) =>
       loop.begin(wait, () => {
         this.isRecovering = false;

@@ -23,14 +23,13 @@ function isProgrammingError(error: object): boolean {
 const wrappedIn = (error: object): unknown[] =>
   ['error', 'suppressed', 'errors', 'cause'].flatMap((field) => Object.getOwnPropertyDescriptor(error, field)?.value);
 
-/** Returns the outermost programming error among a thrown value and the errors that it wraps. */
-export function programmingErrorIn(thrown: unknown): object | undefined {
+/** Returns a thrown error and the errors that it wraps, the outermost first. */
+export function errorsIn(thrown: unknown): object[] {
   // Iteration visits the values that are added to the set, and each only once, so a cycle ends.
   const errors = new Set([thrown]);
-  for (const error of errors) {
-    if (!isObject(error)) continue;
-    if (isProgrammingError(error)) return error;
-    for (const inner of wrappedIn(error)) errors.add(inner);
-  }
-  return undefined;
+  for (const error of errors) if (isObject(error)) for (const inner of wrappedIn(error)) errors.add(inner);
+  return [...errors].filter(isObject);
 }
+
+/** Returns the outermost programming error among a thrown value and the errors that it wraps. */
+export const programmingErrorIn = (thrown: unknown): object | undefined => errorsIn(thrown).find(isProgrammingError);

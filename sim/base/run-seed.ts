@@ -62,3 +62,6 @@ export function runLength(seed: string, declared: Micros): { readonly end: Micro
   const { by = 0, hasLoad = false } = conditionsOf(seed).extension ?? {};
   return { end: declared + by, duration: hasLoad ? declared + by : declared };
 }
+
+/** Returns the scenario's duration, given the end of a run. */
+export const declaredLength = (seed: string, end: Micros): Micros => end - (conditionsOf(seed).extension?.by ?? 0);

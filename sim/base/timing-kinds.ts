@@ -23,3 +23,12 @@ export const TIMING_LIMITS = {
 
 /** The amounts that any real system has. A failure with no more than these does not need bad timing. */
 export const MILD_TIMING: Required<TimingBounds> = { skew: ms(1), drift: 20, pause: ms(1), delay: ms(1) };
+
+interface Measured {
+  readonly kind: TimingKind;
+  readonly failed?: { readonly isWithinAssumptions: boolean };
+}
+
+/** Returns whether a kind has failed, and the declared bounds do not exclude that yet. */
+export const needsBound = ({ kind, failed }: Measured, declared: TimingBounds): boolean =>
+  failed !== undefined && (failed.isWithinAssumptions || declared[kind] === undefined);

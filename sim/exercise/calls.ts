@@ -5,7 +5,7 @@ import { assertionLogOf, type Asserter } from '../check/core/assertions.ts';
 import { recordCompletion, recordInvocation } from '../world/client-operations.ts';
 import type { Context, Stage } from './dependency.ts';
 import type { Journal } from './journal.ts';
-import type { Action, CallArguments } from './tools.ts';
+import type { Action, CallArguments, ClosingOptions } from './tools.ts';
 import { describeError, describeValue, plainCopy } from './values.ts';
 import { after, microtaskText } from './waits.ts';
 import { copyObserved } from '../async/payloads.ts';
@@ -20,6 +20,8 @@ export interface NamedAction {
   readonly name: string;
   readonly run: Action;
   readonly marks: ReadonlySet<Mark>;
+  /** Set for a closing action. */
+  readonly workAfter?: ClosingOptions['workAfter'];
 }
 
 /** Returns whether a call of the action must settle, and leaves the class open. */
@@ -56,12 +58,16 @@ export class Call {
   outcome: 'pending' | 'ok' | 'failed' = 'pending';
   result: unknown = undefined;
   readsKey = false;
+  /** Whether the action has returned a promise. */
+  isAsync = false;
   /** Called when it has settled. */
   readonly followers: (() => void)[] = [];
   private readonly journal: Journal;
   private readonly hasChecks: boolean;
   private readonly stage: Stage;
   private readonly onCancel: readonly ((call: Call) => void)[];
+  /** The number of uses that descend from it, by the name of the fake. */
+  private readonly uses = new Map<string, number>();
   private readsId = false;
   private controller: AbortController | undefined = undefined;
   private isStarting = true;
@@ -88,6 +94,13 @@ export class Call {
     return this.controller?.signal.aborted === true;
   }
 
+  /** Counts a use of a fake, and returns a name for it that does not depend on other calls. */
+  nameUse(fake: string): string {
+    const count = (this.uses.get(fake) ?? 0) + 1;
+    this.uses.set(fake, count);
+    return `use ${count} of ${fake} in call ${this.plan.id}`;
+  }
+
   start(): void {
     const read = this.read.bind(this);
     const args: CallArguments = {
@@ -103,8 +116,8 @@ export class Call {
     };
     try {
       const result = this.plan.action.run(args);
-      if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function')
-        this.succeed(result, 'returns');
+      this.isAsync = typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function';
+      if (!this.isAsync) this.succeed(result, 'returns');
       else
         Promise.resolve(result).then(
           (value) => this.succeed(value, 'resolves'),
@@ -229,7 +242,7 @@ export class Calls {
       settled?.();
     });
     for (const observe of this.onStart) observe(call);
-    call.start();
+    this.context.origin.run(call, () => call.start());
     return call;
   }
 

@@ -23,6 +23,8 @@ export class Chooser {
   readonly taken: Record<string, Choice> = {};
   /** See `ExerciseRecord.calmChoices`. */
   readonly calm: Record<string, Choice> = {};
+  /** See `ExerciseRecord.aliases`. */
+  readonly aliases: Record<string, string> = {};
   /** Undefined if the choices are generated. */
   readonly given: Choices | undefined;
   /** In milliseconds. */
@@ -48,8 +50,9 @@ export class Chooser {
   /** Like `choose`, for a choice that the run may end before it uses. */
   plan<T extends Draft>(name: string, generate: (random: RandomStream) => T): Partial<T> {
     const { given } = this;
-    const draft = given === undefined ? generate(this.stream(name)) : Object.hasOwn(given, name) ? given[name] : {};
-    return (draft ?? {}) as Partial<T>;
+    if (given === undefined) return generate(this.stream(name));
+    const found = [name, this.aliases[name]].find((one) => one !== undefined && Object.hasOwn(given, one));
+    return ((found && given[found]) ?? {}) as Partial<T>;
   }
 
   take(name: string, draft: Draft): void {

@@ -4,6 +4,7 @@ import { isObject } from '../base/objects.ts';
 import { ordinal } from '../base/ordinal.ts';
 import type { Micros } from '../base/time.ts';
 import type { RandomStream } from '../random/stream.ts';
+import type { Call } from './calls.ts';
 import type { Chooser } from './chooser.ts';
 import type { Journal } from './journal.ts';
 import type { DependencyOptions } from './tools.ts';
@@ -27,13 +28,18 @@ export interface Stage {
 /** One use of a fake. */
 export interface Use {
   readonly span: number;
+  /** The index of its first event. */
+  readonly began: number;
   readonly args: readonly unknown[];
+  /** Its first argument as a label shows it, if it has one. */
+  readonly key: string | undefined;
   /** Its number among the uses with the same label. */
   readonly count: number;
   readonly startedAt: Micros;
   readonly signal: AbortSignal | undefined;
   endedAt: Micros | undefined;
   hasFailed: boolean;
+  result: unknown;
 }
 
 export interface UseObserver {
@@ -52,6 +58,8 @@ export interface Context {
   readonly journal: Journal;
   readonly chooser: Chooser;
   readonly stage: Stage;
+  /** An `AsyncLocalStorage` with the call from which the running code descends. */
+  readonly origin: { run(call: Call, action: () => void): void; getStore(): Call | undefined };
   /** Whether the exercise lists checks of the history, which need the whole results. */
   readonly hasChecks: boolean;
 }
@@ -74,8 +82,7 @@ const isSignal = (value: unknown): value is AbortSignal => value instanceof Abor
 const signalAmong = (args: readonly unknown[]): AbortSignal | undefined =>
   args.map((one) => (isObject(one) && !isSignal(one) ? Reflect.get(one, 'signal') : one)).find(isSignal);
 
-export const isShown = (value: unknown): boolean =>
-  typeof value !== 'function' && !isSignal(value) && value !== undefined;
+const isShown = (value: unknown): boolean => typeof value !== 'function' && !isSignal(value) && value !== undefined;
 
 /** Returns the time that a use takes once the workload has ended, in milliseconds. */
 export const calmWait = ({ timescale }: Chooser): number => Math.ceil(timescale / 10);
@@ -134,20 +141,26 @@ export class Dependency {
   }
 
   private begin(method: Method, args: readonly unknown[], settle: Settle): void {
-    const { journal, stage } = this.context;
+    const { journal, stage, chooser, origin } = this.context;
     const name = `${method.name}(${args.slice(0, method.arity).filter(isShown).map(describeValue).join(', ')})`;
     const spans = valueAt(this.spans, name, () => []);
     const count = spans.length + 1;
     if (count === 2) journal.relabel(spans[0] as number, `${ordinal(1)} ${name}`);
     stage.uses++;
     const label = count === 1 ? name : `${ordinal(count)} ${name}`;
+    const began = journal.events.length;
     const span = journal.begin({ kind: 'fake', label }, 'starts', journal.caller());
     spans.push(span);
     const signal = signalAmong(args);
-    const use: Use = { span, args, count, signal, startedAt: journal.now, endedAt: undefined, hasFailed: false };
+    const key = isShown(args[0]) ? describeValue(args[0]) : undefined;
+    const outcome = { endedAt: undefined, hasFailed: false, result: undefined };
+    const use: Use = { span, began, args, key, count, signal, startedAt: journal.now, ...outcome };
     this.open.add(use);
     for (const observer of this.observers) observer.started?.(use);
-    this.proceed(method, use, this.timingOf(`${name} #${count}`, method), settle);
+    const choice = `${name} #${count}`;
+    const call = origin.getStore();
+    if (call !== undefined && stage.phase === 'workload') chooser.aliases[choice] = call.nameUse(method.name);
+    this.proceed(method, use, this.timingOf(choice, method), settle);
   }
 
   private timingOf(name: string, { isRemote = false }: Method): Timing {
@@ -176,6 +189,7 @@ export class Dependency {
       signal?.removeEventListener('abort', abort);
       use.endedAt = journal.now;
       use.hasFailed = error !== undefined;
+      use.result = value;
       journal.add(use.hasFailed ? 'failure' : 'success', text, { span });
       for (const observer of this.observers) observer.ended?.(use);
       const waiting = stage.onNextEnd.splice(0);

@@ -8,9 +8,11 @@ import { notEvaluated } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { ExerciseEvent, ExerciseSpan } from '../trace/exercise-record.ts';
 
-type Details = Pick<ExerciseEvent, 'span' | 'check' | 'summarises'> & { readonly source?: string | undefined };
+type Details = Pick<ExerciseEvent, 'span' | 'check' | 'during' | 'summarises'> & {
+  readonly source?: string | undefined;
+};
 
-export interface Violation extends Pick<Details, 'span' | 'source' | 'summarises'> {
+export interface Violation extends Pick<Details, 'span' | 'source' | 'during' | 'summarises'> {
   /** Tells the ways apart in which one check can be violated. Known findings contain it. */
   readonly kind: string;
   readonly sentence: string;
@@ -51,12 +53,13 @@ export class Guarantee {
   /** Only the first violation counts. */
   violate(violation: Violation): void {
     if (this.isViolated) return;
-    const { sentence, span, source, summarises } = violation;
+    const { sentence, span, source, during, summarises } = violation;
     this.violation = { ...violation, at: this.journal.now };
     const details = {
       check: this.title,
       source,
       ...(span !== undefined && { span }),
+      ...(during && { during }),
       ...(summarises && { summarises }),
     };
     this.journal.add('violation', sentence, details);
@@ -87,6 +90,8 @@ export class Journal {
   readonly spans: ExerciseSpan[] = [];
   readonly events: ExerciseEvent[] = [];
   readonly guarantees = new Map<string, Guarantee>();
+  /** See `ExerciseRecord.allowed`. */
+  readonly allowed: Record<string, number> = {};
 
   constructor(loop: NodeLoop) {
     this.loop = loop;
@@ -98,6 +103,11 @@ export class Journal {
 
   guarantee(title: string, kind: Verdict['kind'] = 'always'): Guarantee {
     return valueAt(this.guarantees, title, () => new Guarantee(this, title, kind));
+  }
+
+  /** Counts an event that only a stricter option would reject. `text` names such events, and that option. */
+  allow(text: string): void {
+    this.allowed[text] = (this.allowed[text] ?? 0) + 1;
   }
 
   /** Adds a span with its first event, and returns its index. */

@@ -1,12 +1,14 @@
 /** One run of an exercise: its set-up, the generated calls, the calm phase, and the test of recovery. */
+import { builtIn } from '../async/host-process.ts';
 import type { NodeLoop } from '../async/node-loop.ts';
 import { sum } from '../base/collections.ts';
 import { plural } from '../base/text.ts';
 import { durationText, ms } from '../base/time.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { ExerciseRecord } from '../trace/exercise-record.ts';
-import { Calls, errorSubject, isOrdinary, NO_PROGRAMMING_ERROR, type NamedAction } from './calls.ts';
+import { Calls, errorSubject, isOrdinary, NO_PROGRAMMING_ERROR, type Call, type NamedAction } from './calls.ts';
 import { Chooser } from './chooser.ts';
+import { Closing } from './closing.ts';
 import type { Context } from './dependency.ts';
 import { Journal } from './journal.ts';
 import { Promptness } from './promptness.ts';
@@ -56,6 +58,7 @@ export class Session {
       journal,
       chooser: new Chooser(seed, settings.timescale, given),
       stage: { phase: 'set-up', uses: 0, start: 0, onNextEnd: [] },
+      origin: new (builtIn('node:async_hooks').AsyncLocalStorage)<Call>(),
       hasChecks: settings.hasChecks,
     };
     this.settings = settings;
@@ -72,6 +75,8 @@ export class Session {
     return {
       choices: chooser.taken,
       calmChoices: chooser.calm,
+      aliases: chooser.aliases,
+      allowed: journal.allowed,
       unobserved,
       spans: journal.spans,
       events: journal.events,
@@ -110,6 +115,8 @@ export class Session {
     const actions = journal.validated(() => toolkit.actionsOf(given.value));
     const most = Math.max(USUAL_CALLS, CALLS_PER_LIMIT * toolkit.largestLimit);
     new Promptness(context, calls, toolkit.dependencies).watch(actions);
+    const { dependencies, resources } = toolkit;
+    const closing = new Closing({ ...context, calls, actions, dependencies, resources });
     stage.phase = 'workload';
     stage.start = journal.now;
     for (const backend of toolkit.backends) backend.scheduleOutage();
@@ -118,7 +125,10 @@ export class Session {
     await workload.run();
     await this.calmDown();
     const hasSettled = await this.settle();
-    if (hasSettled) await this.recover(actions);
+    if (hasSettled) {
+      await closing.finish(() => this.patience());
+      await this.recover(actions);
+    }
     for (const action of actions) calls.recordSuccess(action, false);
     const summary = (): string => plural(calls.all.size, 'call');
     // A class that only rejects has shown nothing. Other checks may report that, and a closing call can come first.

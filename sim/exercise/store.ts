@@ -12,8 +12,7 @@ import type { Dependency, Use } from './dependency.ts';
 import type { Guarantee, Journal } from './journal.ts';
 import { ROUNDING } from './limits.ts';
 import type { FakeStore } from './tools.ts';
-import { describeValue, plainCopy } from './values.ts';
-import { orderedJson } from '../base/values/comparable.ts';
+import { describeValue, identityOf, plainCopy } from './values.ts';
 
 const INITIAL = 'initial';
 
@@ -21,6 +20,8 @@ export interface CacheOptions {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   readonly ttl: Micros | undefined;
+  /** Whether a read may miss. Undefined if the scenario does not say. */
+  readonly misses: boolean | undefined;
 }
 
 /** A use of the store that has handed a value to the cache, or has got it from there. */
@@ -28,8 +29,6 @@ interface Transfer {
   readonly key: unknown;
   readonly use: Use;
 }
-
-const identityOf = (value: unknown): string => orderedJson([plainCopy(value)]);
 
 export class Store {
   readonly api: FakeStore;
@@ -44,11 +43,13 @@ export class Store {
   private readonly applied = new Map<unknown, number>();
   private readonly fresh: Guarantee | undefined;
   private readonly unexpired: Guarantee | undefined;
+  private readonly complete: Guarantee | undefined;
+  /** The number of reads that have returned a value. */
   private reads = 0;
 
   constructor(journal: Journal, calls: Calls, dependency: Dependency, options: CacheOptions) {
     const { name } = dependency;
-    const { reads, writes, ttl } = options;
+    const { reads, writes, ttl, misses } = options;
     this.journal = journal;
     this.calls = calls;
     this.options = options;
@@ -71,6 +72,7 @@ export class Store {
       ttl === undefined
         ? undefined
         : guarantee(`no ${subject} is older than ${durationText(ttl)}`, `no ${subject} returned a value`);
+    this.complete = misses === false ? guarantee(`no ${subject} is a miss`, `no ${subject} succeeded`) : undefined;
     calls.onSettle.push(
       (call) => void (call.outcome === 'ok' && reads.includes(call.plan.action.name) && this.checkRead(call)),
     );
@@ -107,15 +109,16 @@ export class Store {
   }
 
   private checkRead(read: Call): void {
-    const { fresh, unexpired } = this;
+    const { fresh, unexpired, complete } = this;
     const value = read.result ?? undefined;
     const summary = (): string => plural(this.reads, 'read');
     const completed = [...this.calls.all.values()].filter(
       (one) =>
         one.outcome === 'ok' && one.ended < read.began && this.writeOf(one.plan.id) && keyOf(one) === keyOf(read),
     );
+    if (value === undefined) return this.checkMiss(read);
     this.reads++;
-    if (value === undefined) return;
+    if (complete !== undefined) complete.observed ??= summary;
     if (fresh !== undefined && completed.length > 0) fresh.observed ??= summary;
     const report = (guarantee: Guarantee | undefined, kind: string, reason: string): void =>
       guarantee?.violate({
@@ -136,6 +139,15 @@ export class Store {
     const age = this.journal.timeOf(read.began) - this.lastSeen(transfers, write);
     if (age > (this.options.ttl as Micros) + ROUNDING)
       report(unexpired, 'expired read', `which was last loaded or written ${durationText(age)} before it was called`);
+  }
+
+  private checkMiss(read: Call): void {
+    const { label, result, span, operation, plan } = read;
+    if (this.options.misses === undefined)
+      this.journal.allow(`${plan.action.name} was a miss; t.store rejects that with misses: false`);
+    if (read.isCancelled) return;
+    const sentence = `${label} gets ${describeValue(result)} instead of a value`;
+    this.complete?.violate({ kind: 'miss', sentence, span, operations: [operation] });
   }
 
   /** The class may add a prefix to the key, or have none. */

@@ -5,18 +5,31 @@ import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { wholeNumber } from '../base/numbers.ts';
 import { isObject } from '../base/objects.ts';
+import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { plural } from '../base/text.ts';
 import { ms } from '../base/time.ts';
+import { formatValue } from '../check/core/assertions.ts';
 import { avoidanceOf, Backend } from './backends.ts';
 import type { Calls, Mark, NamedAction } from './calls.ts';
-import { Dependency, isShown, type Context, type Use } from './dependency.ts';
+import { Resources } from './closing.ts';
+import { Dependency, type Context, type Use } from './dependency.ts';
 import { checkLimits } from './limits.ts';
 import { periodOf } from './periods.ts';
+import { checkCached, checkFresh, type Caching } from './results.ts';
 import { Store } from './store.ts';
 import { Tasks } from './tasks.ts';
-import type { Action, DependencyOptions, ExerciseTools, Fake, FakeOptions, FakeStore, StoreOptions } from './tools.ts';
-import { describeValue, plainCopy } from './values.ts';
+import type {
+  Action,
+  ClosingOptions,
+  DependencyOptions,
+  ExerciseTools,
+  Fake,
+  FakeOptions,
+  FakeStore,
+  StoreOptions,
+} from './tools.ts';
+import { plainCopy } from './values.ts';
 import { after } from './waits.ts';
 
 const SHARED: OptionFields<DependencyOptions> = {
@@ -27,9 +40,19 @@ const SHARED: OptionFields<DependencyOptions> = {
   rateLimit: true,
   perKey: true,
 };
-const FAKE: OptionFields<FakeOptions> = { ...SHARED, onceFor: true, retries: true, inOrder: true, avoided: true };
-const STORE: OptionFields<StoreOptions> = { ...SHARED, reads: true, writes: true, ttl: true };
-const SWITCHES = ['fails', 'synchronous', 'callback', 'perKey', 'inOrder'] as const;
+const FAKE: OptionFields<FakeOptions> = {
+  ...SHARED,
+  onceFor: true,
+  retries: true,
+  inOrder: true,
+  avoided: true,
+  closes: true,
+  freshFor: true,
+  cached: true,
+};
+const STORE: OptionFields<StoreOptions> = { ...SHARED, reads: true, writes: true, ttl: true, misses: true };
+const SWITCHES = ['fails', 'synchronous', 'callback', 'perKey', 'inOrder', 'misses'] as const;
+const WORK_AFTER = ['none', 'finite', 'any'] as const;
 
 /** It bounds memory if the titles contain data. */
 const MAX_CHECKS = 200;
@@ -38,12 +61,13 @@ export class Toolkit {
   readonly dependencies: Dependency[] = [];
   readonly backends: Backend[] = [];
   readonly tasks: Tasks[] = [];
+  readonly resources: Resources[] = [];
   readonly calmWork: (() => unknown)[] = [];
   /** The largest number of uses that a check needs before it can fail. */
   largestLimit = 0;
   private readonly context: Context;
   private readonly calls: Calls;
-  private readonly marks = new Map<Action, ReadonlySet<Mark>>();
+  private readonly marks = new Map<Action, Pick<NamedAction, 'marks' | 'workAfter'>>();
   /** The options that name an action. They are validated when `setUp` has returned. */
   private readonly references: (readonly [field: string, name: string])[] = [];
   private readonly passes = new Map<string, number>();
@@ -58,12 +82,12 @@ export class Toolkit {
     return {
       fake: (name, options = {}) => journal.validated(() => this.fake(name, options)),
       store: (name, options = {}) => journal.validated(() => this.store(name, options)),
-      check: (condition, text) => journal.validated(() => this.check(condition, text)),
+      check: (condition, text, details) => journal.validated(() => this.check(condition, text, details)),
       calm: (work) => journal.validated(() => this.calm(work)),
       longPoll: (action) => journal.validated(() => this.mark(action, 'longPoll')),
       cancellable: (action) => journal.validated(() => this.mark(action, 'cancellable')),
       eager: (action) => journal.validated(() => this.mark(action, 'eager')),
-      closing: (action) => journal.validated(() => this.mark(action, 'closing')),
+      closing: (action, options = {}) => journal.validated(() => this.closing(action, options)),
     };
   }
 
@@ -76,7 +100,8 @@ export class Toolkit {
     const actions = entries.map(([name, run]) => ({
       name,
       run: functionOf(run, `the action ${name}`).bind(given),
-      marks: this.marks.get(run as Action) ?? new Set<Mark>(),
+      marks: new Set<Mark>(),
+      ...this.marks.get(run as Action),
     }));
     const names = actions.map(({ name }) => name);
     if (actions.every(({ marks }) => marks.has('closing')))
@@ -91,7 +116,7 @@ export class Toolkit {
     const { journal } = this.context;
     const where = `t.fake('${name}')`;
     const dependency = this.dependency(name, checkOptions(options, FAKE, where), where);
-    const { onceFor, retries, inOrder, avoided } = options;
+    const { onceFor, retries, inOrder, avoided, closes, freshFor, cached = false } = options;
     if (onceFor !== undefined) {
       const actions = this.actionNames(onceFor, `${where}.onceFor`);
       const most = retries === Infinity ? retries : wholeNumber(retries ?? 0, `${where}.retries`, { min: 0 });
@@ -104,6 +129,10 @@ export class Toolkit {
         onceFor,
         'the name of an action, because inOrder and retries apply to its tasks',
       );
+    if (closes !== undefined) this.resources.push(new Resources(journal, this.opener(closes, dependency), dependency));
+    if (freshFor !== undefined)
+      checkFresh(journal, this.calls, dependency, this.actionNames(freshFor, `${where}.freshFor`));
+    if (cached !== false) checkCached(journal, this.calls, dependency, this.caching(cached, `${where}.cached`));
     const backend = avoided === undefined ? undefined : this.backend(dependency, avoided, `${where}.avoided`);
     const ping = (): Promise<void> =>
       new Promise((resolve, reject) =>
@@ -112,6 +141,34 @@ export class Toolkit {
         ),
       );
     return Object.assign(dependency.functionOf({ name, arity: 1, effect: (use) => resultOf(name, use) }), { ping });
+  }
+
+  private opener(name: string, closer: Dependency): Dependency {
+    const others = this.dependencies.filter((one) => one !== closer);
+    const opener = others.find((one) => one.name === name);
+    if (opener !== undefined) return opener;
+    const advice =
+      typeof name === 'string'
+        ? hint(
+            name,
+            others.map((one) => one.name),
+          )
+        : '';
+    throw new ConfigError(
+      `t.fake('${closer.name}').closes`,
+      name,
+      `the name of a fake that was created before${advice}`,
+    );
+  }
+
+  private caching(given: Exclude<FakeOptions['cached'], false | undefined>, field: string): Caching {
+    if (given === true) return { period: Infinity, until: [] };
+    if (!isObject(given))
+      throw new ConfigError(field, given, "true, or an object such as { for: '1s', until: 'delete' }");
+    const options = checkOptions(given, { for: true, until: true }, field);
+    const period = options.for === undefined ? Infinity : periodOf(options.for, `${field}.for`);
+    if (period < Infinity) this.context.chooser.periods.push(period / ms(1));
+    return { period, until: options.until === undefined ? [] : this.actionNames(options.until, `${field}.until`) };
   }
 
   private backend(dependency: Dependency, avoided: NonNullable<FakeOptions['avoided']>, field: string): Backend {
@@ -127,19 +184,20 @@ export class Toolkit {
   private store(name: string, options: StoreOptions): FakeStore {
     const where = `t.store('${name}')`;
     const dependency = this.dependency(name, checkOptions(options, STORE, where), where);
-    const { reads, writes, ttl } = options;
-    if ((reads === undefined) !== (writes === undefined && ttl === undefined))
-      throw new ConfigError(where, options, 'reads together with writes or ttl, or none of them');
+    const { reads, writes, ttl, misses } = options;
+    if ((reads === undefined) !== (writes === undefined && ttl === undefined && misses !== false))
+      throw new ConfigError(where, options, 'reads together with writes, ttl or misses: false, or none of them');
     const period = ttl === undefined ? undefined : periodOf(ttl, `${where}.ttl`);
     if (period !== undefined) this.context.chooser.periods.push(period / ms(1));
     return new Store(this.context.journal, this.calls, dependency, {
       reads: reads === undefined ? [] : this.actionNames(reads, `${where}.reads`),
       writes: writes === undefined ? [] : this.actionNames(writes, `${where}.writes`),
       ttl: period,
+      misses,
     }).api;
   }
 
-  private dependency(name: string, options: FakeOptions, where: string): Dependency {
+  private dependency(name: string, options: FakeOptions & StoreOptions, where: string): Dependency {
     if (typeof name !== 'string' || !/^[^\p{C}]+$/u.test(name))
       throw new ConfigError('the name of a fake', plainCopy(name), "a word, as in t.fake('task')");
     this.requireSetUp(where);
@@ -162,8 +220,8 @@ export class Toolkit {
     return names;
   }
 
-  private check(condition: unknown, text: string): void {
-    const { journal } = this.context;
+  private check(condition: unknown, text: string, details: unknown): void {
+    const { journal, origin } = this.context;
     if (typeof text !== 'string' || text.trim() === '')
       throw new ConfigError('the text of t.check', plainCopy(text), 'the title of the check, after the condition');
     if (typeof condition === 'function' || isPromise(condition))
@@ -183,10 +241,17 @@ export class Toolkit {
     guarantee.observed ??= () => `true ${plural(this.passes.get(text) ?? 0, 'time')}`;
     if (condition || guarantee.isViolated) return;
     const place = journal.caller(true);
+    const started = origin.getStore();
+    // A timer or a queue can keep the context of a call that has long settled.
+    const call = started?.outcome === 'pending' ? started : undefined;
+    const where = place === undefined ? '' : ` in ${place}`;
+    const when = call === undefined ? '' : ` during ${call.label}`;
+    const values = details === undefined ? '' : `, with ${formatValue(details)}`;
     guarantee.violate({
       kind: 'assertion',
-      sentence: `the condition of t.check${place === undefined ? '' : ` in ${place}`} is false`,
+      sentence: `the condition of t.check${where} is false${when}${values}`,
       source: place,
+      ...(call && { span: call.span, during: call.label, operations: [call.operation] }),
     });
   }
 
@@ -196,11 +261,17 @@ export class Toolkit {
     this.calmWork.push(functionOf(work, 'the argument of t.calm') as () => unknown);
   }
 
-  private mark(action: Action, mark: Mark): Action {
-    const run = functionOf(action, `the argument of t.${mark}`);
+  private closing(action: Action, options: ClosingOptions): Action {
+    const { workAfter = 'finite' } = checkOptions(options, { workAfter: true }, 't.closing');
+    oneOf(workAfter, WORK_AFTER, 't.closing.workAfter');
+    return this.mark(action, 'closing', { workAfter });
+  }
 
+  private mark(action: Action, mark: Mark, options: ClosingOptions = {}): Action {
+    const run = functionOf(action, `the argument of t.${mark}`);
+    const inner = this.marks.get(action);
     const marked: Action = (call) => run(call);
-    this.marks.set(marked, new Set([...(this.marks.get(action) ?? []), mark]));
+    this.marks.set(marked, { ...inner, ...options, marks: new Set([...(inner?.marks ?? []), mark]) });
     return marked;
   }
 
@@ -215,9 +286,9 @@ export class Toolkit {
 }
 
 /** Returns a string that no other use returns: `load-a` and then `load-a-2`, or `create-1` without an argument. */
-function resultOf(name: string, { args: [first], count }: Use): string {
-  if (!isShown(first)) return `${name}-${count}`;
-  return `${name}-${describeValue(first)}${count === 1 ? '' : `-${count}`}`;
+function resultOf(name: string, { key, count }: Use): string {
+  if (key === undefined) return `${name}-${count}`;
+  return `${name}-${key}${count === 1 ? '' : `-${count}`}`;
 }
 
 function functionOf(value: unknown, field: string): Action {

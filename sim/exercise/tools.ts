@@ -78,6 +78,34 @@ export interface FakeOptions extends DependencyOptions {
    * @defaultValue No outage and no check.
    */
   readonly avoided?: { readonly failures: number; readonly for: Duration } | { readonly within: Duration };
+  /**
+   * The name of an earlier fake. Checks that this one is called for each of its results, once a closing action has succeeded. If
+   * there is no such action, that is due at the end of every run.
+   * @defaultValue No check.
+   */
+  readonly closes?: string;
+  /**
+   * Checks that a call of these actions succeeds only after a call of the fake that began after it has succeeded. If the call
+   * returns a result of the fake, it must be such a result.
+   * @defaultValue No check.
+   */
+  readonly freshFor?: string | readonly string[];
+  /**
+   * Checks that it does not start again with arguments whose result a call has got. With `for`, the result expires. `until`
+   * names the actions that discard the result of their `key`, or all results if they read none.
+   * @defaultValue No check.
+   */
+  readonly cached?: boolean | { readonly for?: Duration; readonly until?: string | readonly string[] };
+}
+
+/** The options of `t.closing`. */
+export interface ClosingOptions {
+  /**
+   * The work that is allowed once the action has succeeded. With `'finite'`, fakes must stop starting at some time. With `'none'`,
+   * no fake starts, and none is still running if the action returns a promise. `'any'` checks nothing.
+   * @defaultValue `'finite'`
+   */
+  readonly workAfter?: 'none' | 'finite' | 'any';
 }
 
 /** A task or a dependency. It takes a generated time, and fails or returns a new string. It rejects when a signal among its arguments aborts. */
@@ -90,7 +118,7 @@ export interface Fake {
 /** The options of `t.store`. */
 export interface StoreOptions extends DependencyOptions {
   /**
-   * The actions that return the value of their `key`. `undefined` and `null` are misses, which are always allowed.
+   * The actions that return the value of their `key`. `undefined` and `null` are misses.
    * @defaultValue None.
    */
   readonly reads?: string | readonly string[];
@@ -104,6 +132,11 @@ export interface StoreOptions extends DependencyOptions {
    * @defaultValue No check.
    */
   readonly ttl?: Duration;
+  /**
+   * Whether a read may miss. `false` checks that none does, as in a read-through cache.
+   * @defaultValue Misses are allowed, and the summary of a search counts them.
+   */
+  readonly misses?: boolean;
 }
 
 /** A slow and unreliable key-value store. Each key starts with the value `'initial'`. A failed write has no effect. */
@@ -118,8 +151,8 @@ export interface ExerciseTools {
   fake(this: void, name: string, options?: FakeOptions): Fake;
   /** Creates the store behind a cache. */
   store(this: void, name: string, options?: StoreOptions): FakeStore;
-  /** Violates the check with the title `text` if `condition` is false. It does not throw, so the class cannot hide it. */
-  check(this: void, condition: unknown, text: string): void;
+  /** Violates the check with the title `text` if `condition` is false. It does not throw, so the class cannot hide it. The finding shows `details`. */
+  check(this: void, condition: unknown, text: string, details?: unknown): void;
   /** Runs `work` when the generated calls have ended, and fakes no longer fail. Use it to undo an action such as `pause`. */
   calm(this: void, work: () => unknown): void;
   /** Marks an action whose calls may wait forever, such as `take`. */
@@ -131,6 +164,6 @@ export interface ExerciseTools {
   cancellable(this: void, action: Action): Action;
   /** Checks that a call of the action waits only while a fake is running, as in a pool or a lock. */
   eager(this: void, action: Action): Action;
-  /** Marks an action such as `close`. No call follows it, and the class need not work again. */
-  closing(this: void, action: Action): Action;
+  /** Marks an action such as `close`. No call follows it, the class need not work again, and its work must end. */
+  closing(this: void, action: Action, options?: ClosingOptions): Action;
 }

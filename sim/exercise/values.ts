@@ -14,10 +14,20 @@ export function plainCopy(value: unknown): unknown {
   return new Snapshots({ guards: { isObserving: false }, namesInstances: true, isOmitted: () => false }).take(value);
 }
 
+/** Returns a text that is equal for equal data. */
+export const identityOf = (value: unknown): string => orderedJson([plainCopy(value)]);
+
 export function describeValue(value: unknown): string {
   const copy = plainCopy(value);
   const isBare = !isObject(copy) && (typeof copy !== 'string' || /^[\w.:/[\]-]+$/.test(copy));
   return truncate(isBare ? String(copy) : orderedJson(copy), LONGEST_VALUE);
+}
+
+/** Returns a value itself, or the contents of its elements and fields, because a class may wrap a result. No getter runs. */
+export function partsOf(value: unknown, depth = 3): unknown[] {
+  if (!isObject(value) || depth === 0) return [value];
+  const fields = Object.values(Object.getOwnPropertyDescriptors(value));
+  return fields.flatMap((field) => partsOf(field.value, depth - 1));
 }
 
 export function describeError(error: unknown): string {

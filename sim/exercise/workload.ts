@@ -19,6 +19,8 @@ export const KEYS = ['a', 'b', 'c'] as const;
 export const USUAL_CALLS = 24;
 /** A caller waits for the end of its last call for at most this many timescales. */
 const LONGEST_AWAIT = 10;
+/** Half of the runs that close the class do so within this share of their calls. */
+const EARLY_SHARE = 1 / 6;
 const CLOCK_STEPS = 2;
 /** The place in a queue up to which a cancellation can meet the hand-over of a slot. */
 const MAX_ENDS = 4;
@@ -176,7 +178,8 @@ function chooseAction(
     return {
       pool: open.flatMap((action, index) => Array<NamedAction>(weightOf(index)).fill(action)),
       closing: closers.length > 0 && own.chance(1 / 3) ? own.pick(closers) : undefined,
-      closesAt: own.next(),
+      // Closing during the first calls meets a class that is still starting.
+      closesAt: own.next() * own.pick([1, EARLY_SHARE]),
     };
   });
   return (closing !== undefined && progress >= closesAt ? closing : random.pick(pool)).name;

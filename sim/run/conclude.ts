@@ -136,10 +136,12 @@ function traceDataOf(
 function connectionFields(world: World, { healed, verdicts }: Finished): Partial<RunResult> {
   const backoff = healed !== undefined && statusOf(verdicts) === 'violated' && world.network.backoffs.lastAt(healed);
   const { afterCrashes, reconnects, usesWeb } = world.network.dead;
+  const { taken } = world.freedoms;
   const dueAt = usesWeb ? connectionsDueAt(world) : 0;
   return {
     ...(world.network.variedTiming && { hasVariedTiming: true }),
     ...(backoff && { backoff }),
+    ...(taken.length > 0 && statusOf(verdicts) === 'violated' && { freedoms: [...taken] }),
     ...(afterCrashes.length > 0 && { deadConnections: afterCrashes.map((one) => ({ ...one })) }),
     ...(reconnects.size > 0 && { reconnects: Array.from(reconnects.values(), (one) => ({ ...one })) }),
     ...(dueAt > 0 && { connectionsDueAt: dueAt }),

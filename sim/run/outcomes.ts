@@ -43,7 +43,7 @@ export function nodeOutcome(node: Node): RunResult['nodes'][number] {
 }
 
 export function faultOutcome(fault: Fault, injector: Injector, world: World, timing: string | undefined): FaultOutcome {
-  const { count: effects = 0, lostWritesOn } = injector.effects.find((effect) => effect.id === fault.id) ?? {};
+  const { count: effects = 0, lostWritesOn, lateSends } = injector.effects.find(({ id }) => id === fault.id) ?? {};
   const injected = asInjected(fault, world);
   const mayMiss =
     familyOf(fault) !== 'clock' && exceptionFor(world.exceptions, { code: 'fault-missed', subject: fault.id });
@@ -61,6 +61,7 @@ export function faultOutcome(fault: Fault, injector: Injector, world: World, tim
     effects,
     ...(mayMiss && { mayMiss: true }),
     ...(lostWritesOn === undefined ? {} : { lostWritesOn: [...lostWritesOn] }),
+    ...(lateSends && { lateSends }),
     struck: injector.sightings.of(fault.id),
   };
 }

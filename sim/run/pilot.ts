@@ -3,7 +3,7 @@
  * which `run` repeats it exactly.
  */
 import { ConfigError } from '../base/errors.ts';
-import { runLength } from '../base/run-seed.ts';
+import { declaredLength, runLength } from '../base/run-seed.ts';
 import type { Micros } from '../base/time.ts';
 import { CheckRunner } from '../check/core/check-runner.ts';
 import type { Check } from '../check/core/check.ts';
@@ -80,6 +80,7 @@ export function pilotRun(
   try {
     world.steps = new StepWatcher(world, (step) => void (steps[waiting++] = step));
     const { end, duration } = runLength(options.seed, scenario.duration(params));
+    world.freedoms.duration = declaredLength(options.seed, end);
     const built = scenario.build({ world, params, duration });
     const context = { ...(built as object), params, duration };
     const checks = scenario.checks(context);

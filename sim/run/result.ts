@@ -15,6 +15,7 @@ import type { CallLog } from '../trace/call-log.ts';
 import type { ExerciseRecord } from '../trace/exercise-record.ts';
 import type { RecordedRequest } from '../trace/service-requests.ts';
 import type { TraceData } from '../trace/trace.ts';
+import type { Freedom } from '../world/freedoms.ts';
 import type { DeadConnection, Reconnect } from '../world/dead-connections.ts';
 import type { ChosenOrder } from '../world/director.ts';
 import type { ClockTurn } from '../world/node-clock.ts';
@@ -63,6 +64,8 @@ export interface FaultOutcome {
   readonly unneeded?: true;
   /** The nodes on which the fault discarded writes that a program had not synced. Absent if there are none. */
   readonly lostWritesOn?: readonly string[];
+  /** In a run with a trace, the rows that sent the listed messages which the fault delayed. */
+  readonly lateSends?: readonly number[];
   /** The distinct roles and phases of the targets when the fault started and ended. */
   readonly struck?: readonly ObservedPhase[];
 }
@@ -116,6 +119,8 @@ export interface RunResult extends Lesson {
   readonly backoff?: StreamBackoff;
   /** @internal The connections that a silent crash has ended. */
   readonly deadConnections?: readonly DeadConnection[];
+  /** @internal The freedoms of the platform that a violated run has taken. */
+  readonly freedoms?: readonly Freedom[];
   /** @internal The last close or reconnect of each WebSocket and event stream. */
   readonly reconnects?: readonly Reconnect[];
   /** @internal Set if a keep-alive probe or a time-out is due at this time, after the run, on a connection that is still open. */

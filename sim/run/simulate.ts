@@ -1,5 +1,5 @@
 /** One simulation: it builds the world, plays the faults and the events, and evaluates the checks. */
-import { runLength } from '../base/run-seed.ts';
+import { declaredLength, runLength } from '../base/run-seed.ts';
 import { ConfigError } from '../base/errors.ts';
 import { guarded } from '../base/guarded.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -110,6 +110,7 @@ function buildAndPlay(plan: Plan, world: World, setup: Setup): Simulation {
   const { scenario, options, resolved: known } = plan;
   const { params, end, duration, limits, trace, directed, run } = setup;
   const { redraw } = options;
+  world.freedoms.duration = declaredLength(options.seed, end);
   const built = guarded('build', () => scenario.build({ world, params, duration }));
   const context = { ...(built as object), params, duration };
   const ownFaults = (): readonly Fault[] => guarded('faults', () => scenario.faults(context));

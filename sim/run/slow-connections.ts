@@ -1,6 +1,7 @@
 /**
  * Decides about a final state that is wrong after faults, in a run whose nodes use `fetch` or WebSockets. A node can take a minute
  * to notice a dead connection, and the scenario has set no deadline, so the run is repeated for longer, without further load.
+ * The same applies after a tab was hidden.
  */
 import { instantText, s, type Micros } from '../base/time.ts';
 import { undecided } from '../base/diagnostics/undecided.ts';
@@ -43,7 +44,8 @@ interface Ended {
 
 export function afterSlowConnections(verdicts: readonly Verdict[], run: Ended): readonly Verdict[] {
   const { world, view, checks, rerun } = run;
-  if (!world.network.dead.usesWeb || (view.firstFaultAt ?? Infinity) >= view.end) return verdicts;
+  const hasWebFault = world.network.dead.usesWeb && (view.firstFaultAt ?? Infinity) < view.end;
+  if (!hasWebFault && world.freedoms.hiddenUntil === 0) return verdicts;
   const suspects = verdicts.filter((one) => {
     const check = checks.find(({ name }) => name === one.check);
     return one.status === 'violated' && readsFinalState(one, check);

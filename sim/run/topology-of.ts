@@ -87,7 +87,7 @@ function targetOf(
     ...(service && !service.failOver && { elects: true as const }),
     ...(faultPoints && { faultPoints }),
     ...(throttles && { throttles }),
-    ...(asyncTraitsOf({ actor })?.storageErrors === false && { hasNoDiskErrors: true as const }),
+    ...(asyncTraitsOf({ actor }) && { isAsync: true as const }),
   };
 }
 

@@ -29,6 +29,8 @@ export interface ExerciseEvent {
   readonly row: number;
   /** For a violation, the title of its check. */
   readonly check?: string;
+  /** For a violation of `t.check`, the label of the call in which it was evaluated. */
+  readonly during?: string;
   /** For a violation, the range of the events that its sentence summarises, without the end. */
   readonly summarises?: readonly [from: number, to: number];
 }
@@ -37,6 +39,13 @@ export interface ExerciseRecord {
   readonly choices: Choices;
   /** The calls and fakes of the calm phase, as the choices with which a workload would repeat them. */
   readonly calmChoices: Choices;
+  /**
+   * A second name for the choice of a fake's use, such as `use 1 of task in call 3`. It does not contain the arguments, which can
+   * change when another call is removed. A run takes a choice under either name.
+   */
+  readonly aliases: Readonly<Record<string, string>>;
+  /** The number of events that only a stricter option would reject, by their description. */
+  readonly allowed: Readonly<Record<string, number>>;
   /** The checks that had nothing to evaluate. One run need not reach each, but a search must. */
   readonly unobserved: readonly { readonly check: string; readonly reason: string }[];
   readonly spans: readonly ExerciseSpan[];

@@ -1,6 +1,7 @@
 /** Sends and receives the bodies of requests and responses. */
 import { builtIn } from '../async/host-process.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
+import { Chunks } from './chunks.ts';
 import type { BodyPart } from './frames.ts';
 
 export const NO_BODY: BodyPart = { body: new Uint8Array(0), isLast: true };
@@ -9,8 +10,6 @@ export const NO_BODY: BodyPart = { body: new Uint8Array(0), isLast: true };
 const MAX_CHUNKS_IN_TURN = 1_000;
 /** The time between such turns, in µs. */
 const FULL_WINDOW = 1_000;
-
-type Chunk = IteratorResult<Uint8Array>;
 
 export interface BodySink {
   write(part: BodyPart): void;
@@ -87,6 +86,7 @@ export function multipart(form: FormData): Blob {
 function decoded(bytes: Uint8Array, coding: string): Uint8Array {
   const zlib = builtIn('node:zlib');
   if (coding === 'br') return zlib.brotliDecompressSync(bytes, { finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH });
+  if (coding === 'zstd') return zlib.zstdDecompressSync(bytes, { finishFlush: zlib.constants.ZSTD_e_flush });
   const isRaw = coding === 'deflate' && ((bytes[0] ?? 0) & 0x0f) !== 8;
   return (isRaw ? zlib.inflateRawSync : zlib.unzipSync)(bytes, { finishFlush: zlib.constants.Z_SYNC_FLUSH });
 }
@@ -94,7 +94,7 @@ function decoded(bytes: Uint8Array, coding: string): Uint8Array {
 /** Returns the function that turns each chunk of a body into its content. An unknown coding leaves the body as it is. */
 function decoderOf(contentEncoding: string): (chunk: Uint8Array) => Uint8Array {
   const codings = contentEncoding.toLowerCase().split(/\s*,\s*/);
-  if (!codings.every((coding) => /^((x-)?gzip|deflate|br)$/.test(coding))) return (chunk) => chunk;
+  if (!codings.every((coding) => /^((x-)?gzip|deflate|br|zstd)$/.test(coding))) return (chunk) => chunk;
   const chunks: Uint8Array[] = [];
   let length = 0;
   return (chunk) => {
@@ -109,37 +109,58 @@ function decoderOf(contentEncoding: string): (chunk: Uint8Array) => Uint8Array {
   };
 }
 
-/** Returns the body of a response as its caller reads it: a decoded byte stream, which an abort fails until it has been read. */
-export function contentOf(body: Uint8Array | ReadableStream, encoding: string, signal?: AbortSignal): ReadableStream {
-  const reader = 'getReader' in body ? body.getReader() : undefined;
+/** The content of a body is decoded by `encoding`. An abort of `signal` fails it until it has been read. */
+interface Reading {
+  /** The body's name in reports. */
+  readonly name: string;
+  readonly encoding?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Returns a body as the node's code reads it: a byte stream, whose chunks the seed cuts and joins. */
+export function contentOf(loop: NodeLoop, body: Uint8Array | IncomingBody, reading: Reading): ReadableStream {
+  const { name, encoding = '', signal } = reading;
+  const incoming = body instanceof IncomingBody ? body : undefined;
   const whole = [body].values();
-  const read = (): Promise<Chunk> | Chunk => (reader?.read() ?? whole.next()) as Promise<Chunk> | Chunk;
   const decode = decoderOf(encoding);
+  const read = async (): Promise<Uint8Array | undefined> => {
+    const { value } = (await (incoming?.reader.read() ?? whole.next())) as { readonly value?: Uint8Array };
+    return value && decode(value);
+  };
+  const ready = (): number | undefined => (incoming === undefined ? 0 : incoming.queued);
+  const chunks = new Chunks(loop, { read, ready, isStreamed: incoming !== undefined }, name);
   const pull = async (controller: ReadableByteStreamController): Promise<void> => {
     signal?.throwIfAborted();
-    for (let next = await read(); !next.done; next = await read()) {
-      const content = decode(next.value);
-      if (content.length > 0) return controller.enqueue(new Uint8Array(content));
+    for (let chunk = await chunks.next(); chunk !== undefined; chunk = await chunks.next()) {
+      signal?.throwIfAborted();
+      if (chunk.length > 0) return controller.enqueue(new Uint8Array(chunk));
     }
     controller.close();
     (controller.byobRequest as ReadableStreamBYOBRequest | undefined)?.respond(0);
   };
-  return new ReadableStream({ type: 'bytes', pull, cancel: (reason: unknown) => reader?.cancel(reason) });
+  return new ReadableStream({ type: 'bytes', pull, cancel: (reason: unknown) => incoming?.reader.cancel(reason) });
 }
 
 /** A body whose parts are still arriving. */
 export class IncomingBody {
-  readonly stream: ReadableStream<Uint8Array>;
+  readonly reader: ReadableStreamDefaultReader<Uint8Array>;
   private controller: ReadableStreamDefaultController<Uint8Array> | undefined = undefined;
 
   constructor(cancelled: () => void) {
-    this.stream = new ReadableStream({
-      start: (controller): void => void (this.controller = controller),
+    const source = {
+      start: (controller: IncomingBody['controller']): void => void (this.controller = controller),
       cancel: (): void => {
         this.controller = undefined;
         cancelled();
       },
-    });
+    };
+    this.reader = new ReadableStream<Uint8Array>(source, { highWaterMark: 0 }).getReader();
+  }
+
+  /** The number of parts that have not been read. It is undefined once the body has failed or is cancelled. */
+  get queued(): number | undefined {
+    const room = this.controller?.desiredSize;
+    return typeof room === 'number' ? Math.abs(room) : undefined;
   }
 
   add({ body, isLast }: BodyPart): void {

@@ -50,12 +50,12 @@ export function handlerProperties(target: EventTarget, types: readonly string[])
   return Object.fromEntries(types.map((type) => [`on${type}`, propertyOf(type)]));
 }
 
-/** An error of the node's own function, or of loading its file, ends the workload, so it always fails the run. */
+/** An error of the node's own function, or of loading its file, ends the workload, so the page cannot continue. */
 export async function runPage(loop: NodeLoop, start: () => unknown): Promise<void> {
   try {
     await start();
   } catch (error) {
-    loop.fail(error);
+    loop.escaped(error);
   }
 }
 
@@ -75,11 +75,11 @@ function recordError({ node: { id, role, world }, host }: NodeLoop, error: unkno
   if (!pageErrors.has(key) && pageErrors.size < MAX_ERRORS) pageErrors.set(key, found);
 }
 
-/** An uncaught error or rejection fails the run, unless a listener of the window cancels it. A programming error also ends it. */
+/** An uncaught error or rejection fails the run, unless it is one of storage or a listener cancels it. A programming error also ends it. */
 export function reportErrors(loop: NodeLoop, window: object, events: EventTarget, classes: EventClasses): void {
   const report = (error: unknown, failure: unknown): void => {
     if (programmingErrorIn(error) !== undefined || error instanceof ConfigError) loop.fail(failure);
-    else recordError(loop, error);
+    else if (!loop.storageErrors.explain(error)) recordError(loop, error);
   };
   loop.process.listeners.on('uncaughtException', (error: unknown) => {
     const message = `Uncaught ${String(error)}`;

@@ -5,8 +5,10 @@ import type { FurtherGlobals } from '../async/own-globals.ts';
 import { s } from '../base/time.ts';
 import { broadcastChannelClass } from './browser-channels.ts';
 import { eventClasses, handlerProperties, reportErrors } from './browser-events.ts';
+import { ConnectionLimit, HttpCache } from './browser-http.ts';
 import { createLocks } from './browser-locks.ts';
 import { followIsolation } from './browser-online.ts';
+import { followVisibility } from './browser-visibility.ts';
 import { createIndexedDb, INDEXED_DB_GLOBALS } from './indexed-db.ts';
 import { fire } from './socket.ts';
 import type { WebNode } from './web-node.ts';
@@ -18,7 +20,7 @@ const KEEP_ALIVE = s(45);
 const FRAME_MS = 16;
 const IDLE_PERIOD_MS = 50;
 const URL_PARTS = ['href', 'origin', 'protocol', 'host', 'hostname', 'port', 'pathname', 'search', 'hash'] as const;
-const WINDOW_EVENTS = ['online', 'offline', 'load', 'unhandledrejection'];
+const WINDOW_EVENTS = ['online', 'offline', 'load', 'unhandledrejection', 'blur', 'focus'];
 
 /** Libraries detect Node by these. `global` stays, because bundlers define it. */
 const ONLY_IN_NODE = ['process', 'Buffer', 'setImmediate', 'clearImmediate', 'Navigator'];
@@ -54,8 +56,9 @@ function createLocation(navigate: () => never): object {
 
 /** As for a module script, the page finishes loading after the node's code has started. */
 function createDocument(loop: NodeLoop, events: EventTarget): object {
-  const fields = { readyState: 'interactive', visibilityState: 'visible', hidden: false, hasFocus: () => true };
-  const document = Object.assign(new EventTarget(), fields, { URL: PAGE, baseURI: PAGE });
+  const document = Object.assign(new EventTarget(), { readyState: 'interactive', URL: PAGE, baseURI: PAGE });
+  followVisibility(loop, document, events);
+  Object.defineProperties(document, handlerProperties(document, ['visibilitychange']));
   loop.begin(new Delay(0), () => {
     for (const target of [document, events]) fire(target, 'DOMContentLoaded');
     document.readyState = 'complete';
@@ -97,12 +100,16 @@ export const browserGlobals =
     const web = loop.web as WebNode;
     web.base = PAGE;
     web.keepAlive = KEEP_ALIVE;
+    web.window = window;
+    web.cache = new HttpCache(loop);
+    web.connectionLimit = new ConnectionLimit(loop);
     const events = new EventTarget();
     const classes = eventClasses();
     reportErrors(loop, window, events, classes);
     const navigate = (): never =>
       loop.refuse('a navigation cannot be simulated: leave location unchanged. A crash of the node reloads the page');
     const location = createLocation(navigate);
+    const document = createDocument(loop, events);
     const locationProperty = { configurable: true, enumerable: true, get: () => location, set: navigate };
     const values = {
       ...Object.fromEntries(ONLY_IN_NODE.map((name) => [name, undefined])),
@@ -114,7 +121,7 @@ export const browserGlobals =
       removeEventListener: events.removeEventListener.bind(events),
       dispatchEvent: events.dispatchEvent.bind(events),
       onerror: null,
-      document: Object.defineProperty(createDocument(loop, events), 'location', locationProperty),
+      document: Object.defineProperty(document, 'location', locationProperty),
       navigator: createNavigator(web, events),
       BroadcastChannel: broadcastChannelClass(loop, new URL(PAGE).origin),
       ...classes,

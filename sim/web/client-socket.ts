@@ -19,7 +19,12 @@ type Options =
   | { readonly protocols?: Protocols; readonly headers?: ConstructorParameters<typeof Headers>[0] };
 
 function upgradeHeaders(web: WebNode, url: URL, options: Options): HeaderList {
-  const given = typeof options === 'string' || Symbol.iterator in options ? { protocols: options } : options;
+  const isList = typeof options === 'string' || Symbol.iterator in options;
+  const given = isList
+    ? { protocols: options }
+    : web.isBrowser
+      ? { protocols: Object.prototype.toString.call(options) }
+      : options;
   const protocols = typeof given.protocols === 'string' ? [given.protocols] : [...(given.protocols ?? [])];
   if (new Set(protocols).size < protocols.length || protocols.some((one) => !TOKEN.test(one)))
     throw new DOMException('Invalid Sec-WebSocket-Protocol value', 'SyntaxError');
@@ -65,9 +70,11 @@ export class ClientSocket extends EventTarget {
     if (!/^wss?:$/.test(url.protocol) || url.href.includes('#'))
       throw new DOMException(`Expected a ws: or wss: URL without a fragment, got ${url.href}`, 'SyntaxError');
     const headers = upgradeHeaders(web, url, options ?? []);
+    let hasOpened = false;
     this.#protocol = new SocketProtocol(web.surroundings(), {
       opened: (name) => {
         this.#subprotocol = name;
+        hasOpened = true;
         fire(this, 'open');
       },
       received: (type, body) => {
@@ -77,9 +84,9 @@ export class ClientSocket extends EventTarget {
       },
       closed: (code, reason) => {
         // A browser's event has no details, and libraries recognise Node by them.
-        const details =
-          web.base === undefined ? { message: '', error: new TypeError('the connection has failed') } : {};
-        if (code === ABNORMAL) fire(this, 'error', details);
+        const details = web.isBrowser ? {} : { message: '', error: new TypeError('the connection has failed') };
+        // Chromium fires `error` only for a socket that has failed to open.
+        if (code === ABNORMAL && !(web.isBrowser && hasOpened)) fire(this, 'error', details);
         fire(this, 'close', { code, reason, wasClean: code !== ABNORMAL });
       },
     });

@@ -13,14 +13,34 @@ export interface Outgoing {
   /** Whether the caller has given a stream as the body. */
   readonly isStream: boolean;
   readonly signal: AbortSignal | undefined;
+  readonly cache: string;
   /** The first argument of `fetch`. The signal of a `Request` works only while that is alive. */
   readonly origin: unknown;
 }
 
 export interface Received extends ResponseHead {
-  readonly body: Uint8Array | ReadableStream | null;
-  /** The request's body, for a redirect, unless it has left in several parts. */
-  readonly sentBody: Uint8Array | undefined;
+  readonly body: Uint8Array | IncomingBody | null;
+}
+
+/** The sender of a request, which `send` in fetch.ts passes to an exchange. */
+export interface Sender {
+  /** Called when the request leaves. `body` is undefined if it leaves in several parts. */
+  sent(body: Uint8Array | undefined, isKeptConnection: boolean): void;
+  /** Called when the request no longer occupies its connection. */
+  finished(): void;
+}
+
+/** Code for browsers recognises a network error by this text. */
+export const FAILED_IN_BROWSER = 'Failed to fetch';
+
+/** A reset or a close that precedes the first byte of the response. */
+const hangUps = new WeakSet<object>();
+
+export const isHangUp = (error: unknown): boolean => hangUps.has(error as object);
+
+export function asHangUp(error: TypeError): TypeError {
+  hangUps.add(error);
+  return error;
 }
 
 const networkErrors = new WeakSet<object>();
@@ -66,12 +86,15 @@ const MESSAGES: Readonly<Record<string, string>> = {
   UND_ERR_SOCKET: 'other side closed',
 };
 
-/** `sent` is called when the request leaves. */
-export const exchange = (web: WebNode, target: Node, outgoing: Outgoing, sent: () => void): Promise<Received> =>
-  new Promise((resolve, reject) => void new Exchange(web, target, outgoing, { sent, resolve, reject }));
+export const exchange = (web: WebNode, target: Node, outgoing: Outgoing, sender: Sender): Promise<Received> =>
+  new Promise((resolve, reject) => void new Exchange(web, target, outgoing, { ...sender, resolve, reject }));
 
-interface Caller {
-  sent(): void;
+const closesConnection = (response: ResponseHead | undefined): boolean =>
+  response?.status === 408 ||
+  response?.status === 421 ||
+  response?.headers.some(([name, value]) => name === 'connection' && /close/i.test(value)) === true;
+
+interface Caller extends Sender {
   resolve(received: Received): void;
   reject(error: unknown): void;
 }
@@ -82,9 +105,11 @@ class Exchange implements Reader {
   private readonly caller: Caller;
   private readonly end: WebEnd;
   private readonly site: Error | undefined;
-  private firstPart: BodyPart | undefined = undefined;
+  private readonly isKept: boolean;
+  private hasHead = false;
   private isSent = false;
   private cancelBody: (() => void) | undefined = undefined;
+  private response: ResponseHead | undefined = undefined;
   private incoming: IncomingBody | undefined = undefined;
   private readonly aborted = this.abort.bind(this);
 
@@ -94,6 +119,7 @@ class Exchange implements Reader {
     this.outgoing = outgoing;
     this.caller = caller;
     this.site = web.loop.site();
+    this.isKept = kept !== undefined;
     this.end = kept ?? web.connect(target, requestName(outgoing.method, outgoing.url.href));
     this.end.reader = this;
     outgoing.signal?.addEventListener('abort', this.aborted);
@@ -109,9 +135,9 @@ class Exchange implements Reader {
     const { outgoing, end } = this;
     const name = requestName(outgoing.method, outgoing.url.href);
     this.isSent = part.isLast;
-    if (this.firstPart !== undefined) return end.write({ type: 'body', ...part }, `body of ${name}`);
-    this.firstPart = part;
-    this.caller.sent();
+    if (this.hasHead) return end.write({ type: 'body', ...part }, `body of ${name}`);
+    this.hasHead = true;
+    this.caller.sent(part.isLast ? part.body : undefined, this.isKept);
     end.write({ type: 'request', ...headOf(outgoing, part), ...part }, name);
   }
 
@@ -120,20 +146,23 @@ class Exchange implements Reader {
     if (frame.type !== 'response' && frame.type !== 'body') return;
     web.resumedAt(this.site);
     if (frame.type === 'response') {
+      this.response = frame;
       if (!frame.isLast) this.incoming = new IncomingBody(() => this.fail(undefined));
-      const body = hasBody(outgoing.method, frame.status) ? (this.incoming?.stream ?? frame.body) : null;
-      this.caller.resolve({ ...frame, body, sentBody: this.firstPart?.isLast ? this.firstPart.body : undefined });
+      const body = hasBody(outgoing.method, frame.status) ? (this.incoming ?? frame.body) : null;
+      this.caller.resolve({ ...frame, body });
     }
     this.incoming?.add(frame);
     if (!frame.isLast) return;
     this.finish();
-    if (this.isSent) web.keepIdle(outgoing.url.origin, end);
+    if (this.isSent && !closesConnection(this.response)) web.keepIdle(outgoing.url.origin, end);
     else end.close();
   }
 
   closed(code: string): void {
     this.web.resumedAt(this.site);
-    this.fail(networkError(MESSAGES[code] ?? code, code, this.incoming && 'terminated'));
+    const message = this.incoming && (this.web.isBrowser ? FAILED_IN_BROWSER : 'terminated');
+    const error = networkError(MESSAGES[code] ?? code, code, message);
+    this.fail(this.response === undefined && !this.end.hasTimedOut ? asHangUp(error) : error);
   }
 
   private fail(error: unknown): void {
@@ -148,6 +177,7 @@ class Exchange implements Reader {
     this.end.reader = undefined;
     this.outgoing.signal?.removeEventListener('abort', this.aborted);
     this.cancelBody?.();
+    this.caller.finished();
   }
 
   private abort(): void {

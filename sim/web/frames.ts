@@ -33,6 +33,12 @@ export type Frame =
 
 export type FrameOf<Type> = Extract<Frame, { readonly type: Type }>;
 
+/** Node rejects the head of a request or a response that has more bytes. */
+export const LONGEST_HEAD = 16_384;
+
+export const sizeOfHeaders = (headers: HeaderList): number =>
+  headers.reduce((size, [name, value]) => size + name.length + value.length, 0);
+
 const LONGEST_PATH = 60;
 const LONGEST_BINARY = 32;
 

@@ -47,6 +47,12 @@ export interface Transaction {
   /** Runs the next request, or fires `complete` if there is none. */
   _start(): void;
   _abort(errorName: string): void;
+  objectStore(name: string): unknown;
+  addEventListener(type: string, listener: () => void): void;
+}
+
+export interface Database {
+  _createTransaction(...args: unknown[]): Transaction;
 }
 
 export interface Class<T> {

@@ -1,9 +1,18 @@
 /** The IndexedDB of one boot. It runs the package fake-indexeddb in the node's events, and gives a commit a duration. */
+import { DiskDelay } from '../async/disk-delay.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
+import { DATA } from '../async/overlay.ts';
 import { us } from '../base/time.ts';
 import { credit } from '../world/effect.ts';
 import { DatabaseLog } from './indexed-db-log.ts';
-import { evaluatePackage, type Class, type Modules, type RawDatabase, type Transaction } from './indexed-db-package.ts';
+import {
+  evaluatePackage,
+  type Class,
+  type Database,
+  type Modules,
+  type RawDatabase,
+  type Transaction,
+} from './indexed-db-package.ts';
 
 const CLASSES =
   'Cursor CursorWithValue Database Factory Index KeyRange ObjectStore OpenDBRequest Record Request Transaction VersionChangeEvent'.split(
@@ -75,12 +84,55 @@ function correctEvents(loop: NodeLoop, { prototype }: Class<Target>): void {
   };
 }
 
+function abortForQuota({ storageErrors }: NodeLoop, transaction: Transaction): void {
+  storageErrors.add('QuotaExceededError');
+  // The request that has opened the database gets this error.
+  if (transaction.mode === 'versionchange') storageErrors.add('AbortError');
+  transaction.addEventListener('abort', () => storageErrors.add('QuotaExceededError'));
+  transaction._abort('QuotaExceededError');
+}
+
+/**
+ * A transaction is active only in the turn that has created it, and in those of its requests' events. The package leaves it active
+ * in between, except during an upgrade.
+ */
+function deactivateBetweenTurns({ node: { world } }: NodeLoop, { prototype }: Class<Database>): void {
+  const create = prototype._createTransaction;
+  prototype._createTransaction = function (...args): Transaction {
+    const transaction = create.apply(this, args);
+    if (transaction.mode === 'versionchange') return transaction;
+    const { objectStore } = transaction;
+    let state = transaction._state;
+    let activeIn = world.dispatched;
+    let isLookingUp = false;
+    const get = (): string =>
+      state === 'active' && activeIn !== world.dispatched && !isLookingUp ? 'inactive' : state;
+    const set = (next: string): void => {
+      state = next;
+      activeIn = world.dispatched;
+    };
+    // An inactive transaction still returns its stores.
+    const lookUp = (name: string): unknown => {
+      isLookingUp = true;
+      try {
+        return objectStore.call(transaction, name);
+      } finally {
+        isLookingUp = false;
+      }
+    };
+    return Object.defineProperties(transaction, {
+      _state: { get, set },
+      objectStore: { ...DATA, enumerable: false, value: lookUp },
+    });
+  };
+}
+
 /** A crash during a commit may keep the transaction, although `complete` has not fired. */
 function commitToLog(loop: NodeLoop, { prototype }: Class<Transaction>, log: DatabaseLog): void {
   const { disk, random } = loop.node;
   const afterDisk = (task: Task): void => {
     credit(disk.faults.slow);
-    loop.begin(new Delay(Math.round(random.between(COMMIT_TIME.least, COMMIT_TIME.most) * disk.slowdown)), task);
+    loop.begin(new DiskDelay(random.between(COMMIT_TIME.least, COMMIT_TIME.most)), task);
   };
   const step = prototype._start;
   prototype._start = function (): void {
@@ -89,7 +141,7 @@ function commitToLog(loop: NodeLoop, { prototype }: Class<Transaction>, log: Dat
     this._started = true;
     this._state = 'committing';
     afterDisk(() => {
-      if (disk.isFull()) return this._abort('QuotaExceededError');
+      if (disk.isFull()) return abortForQuota(loop, this);
       log.commit(this);
       afterDisk(() => step.call(this));
     });
@@ -101,6 +153,7 @@ export function createIndexedDb(loop: NodeLoop): Readonly<Record<string, unknown
   const modules = inEventLoop(loop);
   const indexedDB = new (modules<Class<{ readonly _databases: Map<string, RawDatabase> }>>('FDBFactory'))();
   correctEvents(loop, modules('lib/FakeEventTarget'));
+  deactivateBetweenTurns(loop, modules('FDBDatabase'));
   commitToLog(loop, modules('FDBTransaction'), new DatabaseLog(loop, modules, indexedDB._databases));
   return { indexedDB, ...Object.fromEntries(CLASSES.map((name) => [`IDB${name}`, modules(`FDB${name}`)])) };
 }

@@ -2,6 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { builtIn } from '../async/host-process.ts';
 import type { ServerSocket, UpgradeRequest } from '../async/node-api.ts';
+import { Delay } from '../async/node-loop.ts';
 import { requestName, type FrameOf } from './frames.ts';
 import {
   ABNORMAL,
@@ -18,6 +19,7 @@ import type { WebEnd } from './web-end.ts';
 import { HANDLE } from '../base/values/kinds.ts';
 
 const LONGEST_REASON = 123;
+const LONGEST_PING = 125;
 
 type Callback = (error?: Error | null) => void;
 
@@ -35,12 +37,15 @@ class AcceptedSocket extends EventTarget {
   readonly bufferedAmount = 0;
   readonly extensions = '';
   binaryType = 'nodebuffer';
+  isPaused = false;
   readonly #protocol: SocketProtocol;
+  /** The events of the connection that wait for `resume`. */
+  readonly #unread: (() => void)[] = [];
 
   constructor(end: WebEnd, subprotocol: string, surroundings: Surroundings) {
     super();
     this.protocol = subprotocol;
-    this.#protocol = end.reader = new SocketProtocol(surroundings, {
+    this.#protocol = new SocketProtocol(surroundings, {
       received: (type, body) => {
         if (type !== 'message') return void this.emit(type, Buffer.from(body));
         const isBinary = typeof body !== 'string';
@@ -54,6 +59,29 @@ class AcceptedSocket extends EventTarget {
       },
     });
     Object.assign(this.#protocol, { end, state: STATES.OPEN });
+    end.reader = {
+      received: (frame) => this.#read(() => this.#protocol.received(frame)),
+      closed: () => this.#read(() => this.#protocol.closed()),
+    };
+  }
+
+  #read(event: () => void): void {
+    if (this.isPaused || this.#unread.length > 0) this.#unread.push(event);
+    else event();
+  }
+
+  pause(): void {
+    this.isPaused = true;
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    if (this.#unread.length === 0) return;
+    this.#protocol.surroundings.loop.begin(new Delay(0), () => {
+      if (this.isPaused) return;
+      this.#unread.shift()?.();
+      if (!this.isPaused) this.resume();
+    });
   }
 
   get readyState(): number {
@@ -81,6 +109,8 @@ class AcceptedSocket extends EventTarget {
   #write(type: 'message' | 'ping' | 'pong', data: unknown, args: unknown[]): void {
     const { readyState } = this;
     const done = args.find((arg) => typeof arg === 'function') as Callback | undefined;
+    if (type !== 'message' && readyState === STATES.OPEN && Buffer.byteLength(bodyOf(data)) > LONGEST_PING)
+      throw new RangeError(`The data size must not be greater than ${LONGEST_PING} bytes`);
     this.#protocol.send(type, data);
     if (done === undefined) return;
     const text = `WebSocket is not open: readyState ${readyState} (${Object.keys(STATES)[readyState]})`;

@@ -4,12 +4,22 @@ import { builtIn } from '../async/host-process.ts';
 import { checkFunction } from '../async/incarnation.ts';
 import type { WebServer } from '../async/node-api.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
+import { NEVER_SETTLES } from '../async/storage.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { programmingErrorIn } from '../base/programming-error.ts';
-import { IncomingBody, sendBody } from './bodies.ts';
+import { contentOf, IncomingBody, sendBody } from './bodies.ts';
 import { hasBody } from './exchange.ts';
-import { requestName, type BodyPart, type Frame, type FrameOf, type RequestHead, type ResponseHead } from './frames.ts';
+import {
+  LONGEST_HEAD,
+  requestName,
+  sizeOfHeaders,
+  type BodyPart,
+  type Frame,
+  type FrameOf,
+  type RequestHead,
+  type ResponseHead,
+} from './frames.ts';
 import { acceptSocket } from './server-socket.ts';
 import { CLOSE_TIMEOUT } from './socket.ts';
 import type { Reader, WebEnd } from './web-end.ts';
@@ -58,14 +68,15 @@ export class Server {
   }
 
   /** As on a real server, the handler continues after `signal` has aborted. */
-  respond(head: RequestHead, body: Uint8Array | ReadableStream, signal: AbortSignal, responder: Responder): void {
+  respond(head: RequestHead, body: Uint8Array | IncomingBody, signal: AbortSignal, responder: Responder): void {
     const { loop } = this;
     const { method, url, headers } = head;
-    const init = { method, headers, signal, duplex: 'half', body: method === 'GET' || method === 'HEAD' ? null : body };
+    const name = requestName(method, url);
+    const content = method === 'GET' || method === 'HEAD' ? null : contentOf(loop, body, { name: `\`${name}\`` });
+    const init = { method, headers, signal, duplex: 'half', body: content };
     const request = new Request(url, init as RequestInit);
     const answer = (response: Response): void => {
       const { status } = response;
-      const name = requestName(method, url);
       if (typeof status !== 'number' || typeof response.headers?.get !== 'function' || status === 0)
         loop.reject(`fetch of node.serve must return a Response, and returns ${String(response)} for ${name}`);
       if (response.bodyUsed)
@@ -84,14 +95,21 @@ export class Server {
     // The request follows `signal` only while it is alive.
     signal.addEventListener('abort', () => request);
     loop.node.world.guards.asyncObserver?.resumed?.(loop.node, this.site);
-    void this.inContext(() => this.handle(request)).then((response) => answer(response ?? (String(response) as never)));
+    void this.inContext(() => this.handle(request, url.length + sizeOfHeaders(headers))).then((response) =>
+      answer(response ?? (String(response) as never)),
+    );
   }
 
-  private async handle(request: Request): Promise<Response> {
+  private async handle(request: Request, headSize: number): Promise<Response> {
+    if (headSize > LONGEST_HEAD) return new Response(null, { status: 431 });
     try {
       if (this.handlers.fetch === undefined) return new Response('Upgrade Required', { status: 426 });
       return await this.handlers.fetch(request);
     } catch (error) {
+      if (this.loop.storageErrors.explain(error)) {
+        this.loop.escaped(error);
+        return NEVER_SETTLES();
+      }
       this.report(error);
       return new Response('Internal Server Error', { status: 500 });
     }
@@ -157,7 +175,7 @@ export class ServedConnection implements Reader {
     };
     this.incoming = frame.isLast ? undefined : new IncomingBody(() => undefined);
     this.incoming?.add(frame);
-    const body = this.incoming?.stream ?? frame.body;
+    const body = this.incoming ?? frame.body;
     this.withServer(frame.url, (server) => server.respond(frame, body, signal, { write, failed: () => end.close() }));
   }
 }

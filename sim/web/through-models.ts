@@ -3,6 +3,7 @@
  * A response with a status of 500 or more is a rejection on the way, so that the models count it as a failure.
  */
 import { Delay } from '../async/node-loop.ts';
+import { valueAt } from '../base/collections.ts';
 import { SetUpError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
 import { NEVER, s, type Micros } from '../base/time.ts';
@@ -11,7 +12,16 @@ import { isPassedOn, reject, type CallError } from '../world/call-error.ts';
 import { createCall } from '../world/create-call.ts';
 import { SHOWN } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
-import { hasBody, headOf, networkError, sendRequestBody, type Outgoing, type Received } from './exchange.ts';
+import {
+  asHangUp,
+  hasBody,
+  headOf,
+  networkError,
+  sendRequestBody,
+  type Outgoing,
+  type Received,
+  type Sender,
+} from './exchange.ts';
 import {
   requestName,
   shownBody,
@@ -73,28 +83,28 @@ export function requireStream({ loop }: Pick<WebNode, 'loop'>, from: Node, to: N
   loop.fail(new SetUpError(`the link from ${from.id} to ${to.id}`, 'datagram', remedy));
 }
 
-export function exchangeThroughModel(
-  web: WebNode,
-  model: Node,
-  outgoing: Outgoing,
-  sent: () => void,
-): Promise<Received> {
+export function exchangeThroughModel(web: WebNode, model: Node, outgoing: Outgoing, sender: Sender): Promise<Received> {
   const { loop } = web;
   const { url, signal, method } = outgoing;
   requireStream(web, loop.node, model);
-  return new Promise((resolve, fail) => {
+  const { world } = loop.node;
+  const idle = valueAt(web.idleToModels, url.origin, () => []);
+  return new Promise<Received>((resolve, fail) => {
     const aborted = (): void => fail(signal?.reason);
     const write = (part: BodyPart): void => {
       if (outgoing.isStream || !part.isLast) return fail(refuse(web, 'a streamed request', url.href));
       const head = headOf(outgoing, part);
       if (signal?.aborted === true || !loop.admitsEffect(`sends ${requestName(method, head.url)}`)) return;
-      noteCredentials(loop.node.world, { type: 'request', ...head, ...part });
+      noteCredentials(world, { type: 'request', ...head, ...part });
       const call = createCall(loop.node, model.ref, method, callOf(head, part, loop.node.id), {
         timeout: HEADERS_TIMEOUT,
       });
-      const reset = (): void => fail(networkError('read ECONNRESET', 'ECONNRESET'));
+      const reset = (): void => {
+        const error = networkError('read ECONNRESET', 'ECONNRESET');
+        fail((call.error as CallError | undefined)?.kind === 'timeout' ? error : asHangUp(error));
+      };
       const ended = watchConnection(web, model, reset);
-      sent();
+      sender.sent(part.body, world.now - (idle.pop() ?? -Infinity) < web.keptFor);
       loop.begin(call, () => {
         ended();
         signal?.removeEventListener('abort', aborted);
@@ -103,12 +113,13 @@ export function exchangeThroughModel(
         if (!isHttp(reply)) return loop.fail(notForwarded(model, url));
         const { body, rateLimit, ...rest } = reply as HttpReply;
         const headers = [...rest.headers, ...limitHeaders(rateLimit)];
-        resolve({ ...rest, headers, body: hasBody(method, rest.status) ? body : null, sentBody: part.body });
+        if (rest.status !== 408 && rest.status !== 421) idle.push(world.now);
+        resolve({ ...rest, headers, body: hasBody(method, rest.status) ? body : null });
       });
     };
     signal?.addEventListener('abort', aborted);
     sendRequestBody(web, outgoing, write, fail);
-  });
+  }).finally(() => sender.finished());
 }
 
 /** If the model crashes before its response has arrived, a keep-alive probe notices. Returns the function that ends the wait. */

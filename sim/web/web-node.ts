@@ -9,7 +9,8 @@ import { SetUpError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
 import { s, type Micros } from '../base/time.ts';
 import type { Node } from '../world/node.ts';
-import { isNetworkError } from './exchange.ts';
+import type { ConnectionLimit, HttpCache } from './browser-http.ts';
+import { FAILED_IN_BROWSER, isNetworkError } from './exchange.ts';
 import { webFetch } from './fetch.ts';
 import { ServedConnection, Server } from './server.ts';
 import { CLOSE_TIMEOUT, type Surroundings } from './socket.ts';
@@ -17,8 +18,8 @@ import { answerModel, isHttp, requireStream, type HttpCall } from './through-mod
 import { WebEnd, type EndUser } from './web-end.ts';
 import { webOf, type ConnectionSettings, type Web } from './web.ts';
 
-/** Node's `fetch` keeps an idle connection for this long. */
-const KEPT_FOR = s(4);
+/** The time for which `fetch` keeps an idle connection. */
+const KEPT_FOR = { node: s(4), browser: s(300) } as const;
 const DEEPEST_CAUSE = 5;
 
 /** One call of `fetch`. */
@@ -37,6 +38,12 @@ export class WebNode implements WebApis, EndUser {
   isOnline: (() => boolean) | undefined = undefined;
   /** The default for the connections that the node opens. */
   keepAlive: Micros = s(60);
+  /** Only a browser has these. */
+  cache: HttpCache | undefined = undefined;
+  connectionLimit: ConnectionLimit | undefined = undefined;
+  window: object | undefined = undefined;
+  /** By origin, the times at which the idle connections to a model were last used. */
+  readonly idleToModels = new Map<string, Micros[]>();
   private readonly connections: Connections;
   private readonly web: Web;
   private server: Server | undefined = undefined;
@@ -59,6 +66,14 @@ export class WebNode implements WebApis, EndUser {
     return this.server !== undefined;
   }
 
+  get isBrowser(): boolean {
+    return this.base !== undefined;
+  }
+
+  get keptFor(): Micros {
+    return KEPT_FOR[this.isBrowser ? 'browser' : 'node'];
+  }
+
   /** The idle time after which the node probes a connection that it has opened. */
   get keepAliveTime(): Micros | false {
     return this.web.settings.get(this.loop.node.id)?.keepAlive ?? this.keepAlive;
@@ -73,7 +88,9 @@ export class WebNode implements WebApis, EndUser {
     for (const resume of this.waiting.splice(0)) resume(server);
   }
 
-  fetch(args: unknown[], real: (...args: unknown[]) => unknown): Promise<Response> {
+  fetch(args: unknown[], real: (...args: unknown[]) => unknown, self?: unknown): Promise<Response> {
+    if (this.isBrowser && isObject(self) && self !== this.window && self !== globalThis)
+      return Promise.reject(new TypeError("Failed to execute 'fetch' on 'Window': Illegal invocation"));
     return webFetch(this, args, real);
   }
 
@@ -109,8 +126,7 @@ export class WebNode implements WebApis, EndUser {
     return {
       sent: () => void (isSent = true),
       failed: (error) => {
-        // Code for browsers recognises a network error by this text.
-        if (this.base !== undefined && isNetworkError(error)) error.message = 'Failed to fetch';
+        if (this.isBrowser && isNetworkError(error)) error.message = FAILED_IN_BROWSER;
         if (!isSent) attempts[index] = error;
         throw error;
       },
@@ -134,6 +150,10 @@ export class WebNode implements WebApis, EndUser {
     if (!(found instanceof SetUpError)) return this.isOnline?.() !== false && found;
     this.loop.fail(found);
     throw found;
+  }
+
+  speaksHttp2(url: URL): boolean {
+    return this.web.speaksHttp2(url);
   }
 
   connect(to: Node, purpose: string): WebEnd {
@@ -162,7 +182,7 @@ export class WebNode implements WebApis, EndUser {
   takeIdle(origin: string): WebEnd | undefined {
     const ends = this.idle.get(origin) ?? [];
     for (let end = ends.pop(); end !== undefined; end = ends.pop()) {
-      if (!end.isClosed && this.loop.node.world.now - end.usedAt < KEPT_FOR) return end;
+      if (!end.isClosed && this.loop.node.world.now - end.usedAt < this.keptFor) return end;
       // Both ends have closed it in the meantime, which needs no event.
       end.forget();
       end.peer.forget();
@@ -181,7 +201,7 @@ export class WebNode implements WebApis, EndUser {
 
   surroundings(): Surroundings {
     const { loop } = this;
-    const closeTimeout = this.base === undefined ? undefined : CLOSE_TIMEOUT.browser;
+    const closeTimeout = this.isBrowser ? CLOSE_TIMEOUT.browser : undefined;
     return { loop, inContext: loop.turns.contexts.capture(), site: loop.site(), closeTimeout };
   }
 

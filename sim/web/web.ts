@@ -5,6 +5,7 @@ import { valueAt } from '../base/collections.ts';
 import { ConfigError, SetUpError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isObject } from '../base/objects.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
 import { minutes, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import type { Node } from '../world/node.ts';
@@ -15,6 +16,9 @@ export interface ConnectionSettings {
   readonly giveUpAfter: Micros;
 }
 
+type Host = Extract<NonNullable<WebOptions['hosts']>[string], { readonly node: unknown }>;
+
+const HOST: OptionFields<Host> = { node: 'a node or its name', http2: true };
 const HOSTS = 'asyncNodes.hosts';
 const HOST_NAME = /^([^\s/:?#@*]+|\[[\da-f:]+\])(:\d+)?$/;
 const MAX_LISTED = 10;
@@ -33,6 +37,7 @@ export class Web {
   /** The URL of the first request for each node that had never served. */
   readonly unserved = new Map<Node, string>();
   private readonly hosts = new Map<string, string | false>();
+  private readonly http2Hosts = new Set<string>();
 
   constructor(world: World) {
     this.world = world;
@@ -47,8 +52,16 @@ export class Web {
     });
     if (!isObject(hosts) || Array.isArray(hosts))
       throw new ConfigError(HOSTS, hosts, "an object such as { 'api.example.com': 'server' }");
-    for (const [name, given] of Object.entries(hosts))
-      this.addHost(name.toLowerCase(), isObject(given) ? given.id : given);
+    for (const [name, given] of Object.entries(hosts)) {
+      const field = `${HOSTS}['${name}']`;
+      const isLong = isObject(given) && !('id' in given);
+      const { node: target, http2 = false } = isLong
+        ? checkOptions(given as Host, HOST, field)
+        : { node: given as Host['node'] };
+      if (typeof http2 !== 'boolean') throw new ConfigError(`${field}.http2`, http2, 'true or false');
+      if (http2) this.http2Hosts.add(name.toLowerCase());
+      this.addHost(name.toLowerCase(), isObject(target) ? target.id : target);
+    }
   }
 
   private addHost(name: string, target: string | false): void {
@@ -71,12 +84,21 @@ export class Web {
   }
 
   /** Returns the node of a URL, false if its host is unreachable, and otherwise the error in the set-up. */
-  resolve({ protocol, hostname, port, href }: URL): Node | false | SetUpError {
-    const { world, hosts } = this;
-    const withPort = `${hostname}:${port || (protocol.endsWith('s:') ? 443 : 80)}`;
-    const name = hosts.get(withPort) ?? hosts.get(hostname) ?? hostname;
+  resolve(url: URL): Node | false | SetUpError {
+    const { world } = this;
+    const name = this.hosts.get(this.hostOf(url)) ?? url.hostname;
     if (name === false) return false;
-    return world.find(name) ?? world.nodes.find(({ id }) => id.toLowerCase() === name) ?? this.notServed(href);
+    return world.find(name) ?? world.nodes.find(({ id }) => id.toLowerCase() === name) ?? this.notServed(url.href);
+  }
+
+  speaksHttp2(url: URL): boolean {
+    return this.http2Hosts.has(this.hostOf(url));
+  }
+
+  /** A name with a port takes precedence. */
+  private hostOf({ protocol, hostname, port }: URL): string {
+    const withPort = `${hostname}:${port || (protocol.endsWith('s:') ? 443 : 80)}`;
+    return this.hosts.has(withPort) ? withPort : hostname;
   }
 
   notServed(href: string): SetUpError {

@@ -208,7 +208,9 @@ export class Context<S = unknown> {
 
   /** Waits for `d` on this node's own clock. */
   sleep(d: Duration): Op<void> {
-    return awaited(this.#node, 'ctx.sleep', new SleepOp(duration(d, 'sleep')));
+    const length = duration(d, 'sleep');
+    this.#world.steps?.onTimer?.(this.#node, length);
+    return awaited(this.#node, 'ctx.sleep', new SleepOp(length));
   }
 
   /** Uses one of this node's CPU cores for `amount` of time. Fails with `queue-full` if the CPU's queue is full. */
@@ -311,6 +313,7 @@ export class Context<S = unknown> {
   setTimer(name: string, delay: Duration, payload?: unknown): void {
     const number = this.#actor.timerNumber(name);
     const local = typeof delay === 'number' && delay >= 0 ? delay : parseDuration(delay, `timer ${name}`);
+    this.#world.steps?.onTimer?.(this.#node, local);
     if (number < 0) keyedTimersOf(this.#node).set(name, local, payload);
     else armTimer(this.#world, this.#index, this.#firstTimer + number, number, local, payload);
   }

@@ -32,7 +32,7 @@ export class DeadConnections {
   readonly afterCrashes: DeadConnection[] = [];
   /** The last one for each node and name. */
   readonly reconnects = new Map<string, Reconnect>();
-  /** Set once a node has used `fetch` or a WebSocket, whose connections wait as long as TCP does. */
+  /** Set once a node has used `localStorage`, or `fetch` or a WebSocket, whose connections wait as long as TCP does. */
   usesWeb = false;
   private readonly timers = new Map<Holder, Micros>();
 

@@ -7,6 +7,8 @@ export interface Effect {
   isNoted?: true;
   /** The nodes on which the fault discarded writes that a program had not synced. */
   lostWritesOn?: Set<string>;
+  /** The trace rows that sent the listed messages which the fault delayed. */
+  lateSends?: number[];
 }
 
 /** Increments the count of every effect in the list. */

@@ -21,6 +21,8 @@ export interface EventLoop {
   resourceCreated(type: string, resource: object): void;
   /** Ends the run after this turn, even if the node catches the error, which is returned. `name` is the function. */
   rejectIo(name: string, remedy?: string): Error;
+  /** Called just before SIGKILL ends the process. */
+  readonly onKill: (() => void) | undefined;
   /** Resets the connections to the peers that a fault affects, and returns their number. */
   resetConnections(isAffected: (peer: Node) => boolean): number;
 }
@@ -73,7 +75,6 @@ export interface AsyncTraits {
   /** The node's function or file, as the scenario has given it. */
   readonly main?: unknown;
   readonly isExercise?: true;
-  readonly storageErrors: boolean;
   /** Whether `process.exit` ends only the node. */
   readonly mayExit: boolean;
 }

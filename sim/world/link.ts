@@ -32,6 +32,7 @@ export type Disturbance =
       readonly factor?: number;
       /** Whether `extra` is sampled once per link instead of once per message. */
       readonly perLink?: boolean;
+      readonly messages?: MessageShare['messages'];
     }
   | (MessageShare & { readonly kind: 'loss' | 'duplicate' })
   | (MessageShare & { readonly kind: 'reorder'; readonly window: Micros })

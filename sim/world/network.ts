@@ -23,7 +23,7 @@ import { EventKind } from './event-kind.ts';
 import { Segment } from './event-loop.ts';
 import { restoreSendOrder } from './held-segments.ts';
 import { isClear, Link, type Condition, type LinkSettings, type Splitter, type Wire } from './link.ts';
-import { affects, copiesOf, isLost } from './link-fate.ts';
+import { affects, copiesOf, isLost, messageKey } from './link-fate.ts';
 import { LinkTable } from './link-table.ts';
 import type { CallOp } from './call.ts';
 import type { Node } from './node.ts';
@@ -331,7 +331,7 @@ export class Network {
   }
 
   /** Returns the delay of message `index`: transmission time under bandwidth limits, latency, and delay from faults. */
-  private delay(link: Link, sizeBytes: number, index: number): Micros {
+  private delay(link: Link, { sizeBytes, cause }: Envelope, index: number): Micros {
     const { law } = link;
     const now = this.world.now;
     let bytesPerSecond = law.bytesPerSecond;
@@ -348,6 +348,8 @@ export class Network {
       const { condition, draws } = bent;
       const { disturbance } = condition;
       if (disturbance.kind === 'delay') {
+        if (disturbance.messages?.has(messageKey(link.from.id, link.to.id, index)) === false) continue;
+        if (disturbance.messages && this.world.keepsTrace) (condition.effect.lateSends ??= []).push(cause);
         const extra = disturbance.extra?.sample(draws.at(disturbance.perLink === true ? 0 : index)) ?? 0;
         const delayed = Math.round(latency * (disturbance.factor ?? 1)) + extra;
         if (delayed !== latency) condition.effect.count++;
@@ -371,7 +373,7 @@ export class Network {
 
   private transmit(link: Link, envelope: Envelope, drawIndex: number): void {
     // A heavy-tailed latency or a long transmit queue can exceed the maximum time.
-    let at = Math.min(NEVER - 1, this.world.now + this.delay(link, envelope.sizeBytes, drawIndex));
+    let at = Math.min(NEVER - 1, this.world.now + this.delay(link, envelope, drawIndex));
     if (link.law.transport === 'stream' && !isPooled(link, envelope.kind)) {
       at = Math.max(at, link.lastDelivery);
       link.lastDelivery = at;

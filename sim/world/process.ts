@@ -11,6 +11,7 @@ const PAUSE_POLL = 10_000;
 export function signal(world: World, node: Node, name: Signal): boolean {
   if ((node.status !== 'up' && node.status !== 'paused') || node.hasExited) return false;
   node.isStopping = true;
+  if (name === 'SIGKILL') node.eventLoop?.onKill?.();
   const { process } = node.actor.spec;
   if (process === undefined) exit(world, node, name);
   else {

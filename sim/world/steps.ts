@@ -91,6 +91,8 @@ const SHORTEST_TIMER: Micros = 100_000;
 
 /** Collects actions while an event is handled. Assign it to `world.steps` before the world starts. */
 export class StepWatcher {
+  /** Receives each timer that an actor or an async node starts. */
+  onTimer: ((node: Node, length: Micros) => void) | undefined = undefined;
   private readonly world: World;
   private readonly listener: (step: NodeStep) => void;
   private readonly phases: string[] = [];

@@ -5,6 +5,7 @@
  * network functions. Actors never see it, and get a Context instead.
  */
 import { conditionsOf, type RunConditions } from '../base/run-seed.ts';
+import { Freedoms } from './freedoms.ts';
 import { FirstValues } from '../base/collections.ts';
 import type { Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import type { Exceptions } from '../base/diagnostics/exceptions.ts';
@@ -68,6 +69,8 @@ export class World {
   soughtCheck: string | undefined = undefined;
   /** @internal The random streams of faults, which `redraw` reseeds. */
   readonly faultStreams: RandomStream[] = [];
+  /** @internal */
+  readonly freedoms = new Freedoms();
   /** @internal What the seed of the run states. */
   conditions: RunConditions = conditionsOf('');
   readonly queue: EventQueue;
@@ -331,6 +334,7 @@ export class World {
     this.seed = `${this.seed}/redrawn/${salt}`;
     for (const node of this.nodes) node.redraw(salt);
     for (const stream of this.faultStreams) stream.redraw(salt);
+    this.freedoms.redraw(salt);
     this.network.redraw(salt, this.seed);
   }
 

@@ -12,6 +12,9 @@ const ids = ['a', 'b'];
 const faults = [crash({ node: 'a', at: '1s', for: '100ms' })];
 const linesOf = async (text, setting) => (await play(fileOf(text), setting)).output.lines.map((line) => line.text);
 
+// Node adds two global symbols when it loads its web classes, which must not count as a node's.
+void new Headers();
+
 afterEach(() => void [delete globalThis.testValue, delete BigInt.prototype.testValue]);
 
 test.each([

@@ -209,7 +209,7 @@ test.each([
   [{ ids: [] }, /ids/],
   [{ ids: ['a', 'a'] }, /placed twice/],
   [{ options: { zones: 'z' } }, /zones.*zone/],
-  [{ options: { storageErrors: 'yes' } }, /true or false/],
+  [{ options: { storageErrors: true } }, /storageErrors/],
   [{ main: './peer.ts' }, /\{ main: /],
   [{ main: { file: './peer.ts' } }, /file|main/],
 ])('%j is rejected', async ({ main = () => {}, ...setting }, message) => {

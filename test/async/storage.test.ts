@@ -130,19 +130,13 @@ test.each([
   expect(await notesOf(main, { faults })).toEqual([[`${code} ${definite}`, true]]);
 });
 
-test.each([
-  [false, []],
-  [true, ['disk-full', 'fsync-fail']],
-])('with storageErrors: %s, a search generates the disk errors %j', (storageErrors, kinds) => {
-  const nemesis = nemesisOf(
-    scenarioOf(() => {}, { ids: ['a', 'b', 'c'], duration: '30s', options: { storageErrors } }),
-  );
+test('a search generates disk errors, even for a single node', () => {
+  const nemesis = nemesisOf(scenarioOf(() => {}, { duration: '30s' }));
   const faults = nemesis.profiles.flatMap((profile) =>
     Array.from({ length: 60 }, (_, k) => nemesis.draw(profile, '1', k)),
   );
   const generated = new Set(faults.flat().map(({ kind }) => kind));
-  expect(['disk-full', 'fsync-fail'].filter((kind) => generated.has(kind))).toEqual(kinds);
-  expect(generated).toContain('torn-write');
+  expect([...generated]).toEqual(expect.arrayContaining(['disk-full', 'fsync-fail', 'torn-write']));
 });
 
 const SLOW_DISK = { fsync: { kind: 'constant', value: 200_000 } };

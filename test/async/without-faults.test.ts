@@ -37,9 +37,9 @@ const SEEDS = ['1', '2', '3', '4', '5', '6'];
 
 describe('schedules without faults', () => {
   test('come first for async nodes, and recur', async () => {
-    const all = await outcomes(racy({ rate: 0 }), 'crashes', 23);
+    const all = await outcomes(racy({ rate: 0 }), 'crashes', 35);
     const faultless = all.filter(({ seed }) => seed.startsWith('1/n'));
-    expect(faultless.map(({ index }) => index)).toEqual([0, 1, 2, 15, 22]);
+    expect(faultless.map(({ index }) => index)).toEqual([0, 1, 2, 21, 34]);
     expect(faultless.flatMap(kindsOf)).toEqual([]);
     expect(all.flatMap(kindsOf)).toContain('crash');
   });

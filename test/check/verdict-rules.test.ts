@@ -38,6 +38,7 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
   const world = {
     queue: { isClosed: false },
     nodes: [{ id: 'api', actor: { spec } }],
+    freedoms: { hiddenUntil: 0 },
     network: { dead: { usesWeb: when('web', true), afterCrashes: [], dueAt: () => when('probing', s(60)) ?? 0 } },
     conditions: { extension: when('extended', { by: s(5) }) },
   };

@@ -37,7 +37,7 @@ describe('a search @slow', () => {
   });
 
   test('of a redundant shop loses no write, and leaves out total outages', () => {
-    const { findings, coverage } = search('sound-shop.yaml', '--seed bb9be6ae --schedules 60 --no-shrink');
+    const { findings, coverage } = search('sound-shop.yaml', '--seed bb9be6ae --schedules 120 --no-shrink');
     expect(findings.map(({ property }) => property)).not.toContain('writes');
     expect(coverage.reasons.map(({ code }) => code)).toContain('total-outage');
   });

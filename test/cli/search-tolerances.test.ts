@@ -1,11 +1,13 @@
 /** `orrery search --tolerances` measures the bad timing at which a check fails. */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
 import { timingOf } from '../../sim/faults/nemesis/timing-bounds.ts';
 import { parseSchedule } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
-import { runOrrery } from '../support/command.ts';
+import { runOrrery, startOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 
 const root = temporaryFolder('tolerances');
@@ -79,6 +81,30 @@ describe('a measurement of tolerances @slow', () => {
     const target = `--out=${base}-merged.search.json`;
     const merged = runOrrery(['merge', `${base}.search.json`, target, '--json', '--pages=quick']);
     expect([merged.status, JSON.parse(merged.stdout).tolerances]).toEqual([expected, json.tolerances]);
+  });
+
+  test('finds the one step at which a pause or a delay is worst, and suggests bounds that hold together', async () => {
+    const { kinds } = await measure('test/fixtures/protocols/busy-lease.ts', '--jobs=1');
+    for (const { failed } of [kinds.pause, kinds.delay]) {
+      expect(failed.amount).toBeGreaterThan(105_000);
+      expect(failed.amount).toBeLessThan(125_000);
+    }
+    // Two clocks drift apart for the 900 ms of a tenure.
+    expect(kinds.pause.suggested + kinds.delay.suggested + 2 * 0.9 * kinds.drift.suggested).toBeLessThan(109_000);
+  });
+
+  test('leaves the repro of its mildest failure if it is killed', async () => {
+    const folder = mkdtempSync(join(root, 'out-'));
+    const flags = ['--tolerances', '--seed=1', '--schedules=1000000', '--jobs=1', `--out=${folder}`];
+    const child = startOrrery(['search', HEARTBEAT, ...flags], { stdio: 'ignore' });
+    const exited = once(child, 'exit');
+    const path = join(folder, 'last.repro.json');
+    while (!existsSync(path) && child.exitCode === null) await sleep(50);
+    child.kill('SIGKILL');
+    expect(await exited).toEqual([null, 'SIGKILL']);
+    const { out } = await attempt(['replay', path, '--json', `--out=${root}/replay`]);
+    const [{ replay, report }] = JSON.parse(out.join('\n')).runs;
+    expect([replay.outcome, report.status]).toEqual(['identical', 'failed']);
   });
 
   test('reports a failure that needs no bad timing once', async () => {

@@ -36,7 +36,7 @@ const PINNED = {
   balancer: 'b8b1f4981356df5e',
   'balancer with health checks': '3449e7693f862100',
   breaker: '0a171144f275f4d2',
-  pool: 'de80498e3f99d9ab',
+  pool: 'c73f28144c81cb42',
   'polling without a delay': 'f08d66f4c8683061',
   'merged loads': '6c562e0c3c9b2550',
 };

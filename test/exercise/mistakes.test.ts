@@ -38,6 +38,13 @@ const withTool = (use) => (t) => {
 test.each([
   ["t.fake('a').atonce", (t) => t.fake('a', { atonce: 2 })],
   ["t.fake('a').atOnce", (t) => t.fake('a', { atOnce: 0 })],
+  ["t.fake('a').closes", (t) => t.fake('a', { closes: 'a' })],
+  ["t.fake('a').freshFor", (t) => t.fake('a', { freshFor: 'absent' })],
+  ["t.fake('a').cached", (t) => t.fake('a', { cached: '1s' })],
+  ["t.fake('a').cached.for", (t) => t.fake('a', { cached: { for: 200 } })],
+  ["t.fake('a').cached.until", (t) => t.fake('a', { cached: { until: 'absent' } })],
+  ["t.store('a')", (t) => t.store('a', { misses: false })],
+  ['t.closing.workAfter', (t) => t.closing(() => {}, { workAfter: false })],
   ["t.fake('a').atOnce", (t) => t.fake('a', { atOnce: 1_000 })],
   ["t.fake('a').fails", (t) => t.fake('a', { fails: 'throw' })],
   ["t.fake('a').perKey", (t) => t.fake('a', { perKey: true })],

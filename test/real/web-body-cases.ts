@@ -141,7 +141,7 @@ export const BODY_CASES: WebCases = {
     async client({ http }) {
       const reader = (await fetch(http)).body.getReader();
       const parts = [];
-      for (const path of ['/a', '/b']) parts.push(await fetch(http + path).then(() => readText(reader)));
+      for (const path of ['/a', '/b']) parts.push(await fetch(http + path).then(() => readText(reader, path.length)));
       await fetch(`${http}/end`);
       return [parts, (await reader.read()).done];
     },
@@ -197,8 +197,8 @@ export const BODY_CASES: WebCases = {
     () => new Response(slowStream(['abc'])),
     async (response) => {
       const reader = response.body.getReader({ mode: 'byob' });
-      const read = async () => (await reader.read(new Uint8Array(2))).value;
-      return [decode(await read()), decode(await read()), (await reader.read(new Uint8Array(2))).done];
+      const read = async (min) => (await reader.read(new Uint8Array(2), { min })).value;
+      return [decode(await read(2)), decode(await read(1)), (await reader.read(new Uint8Array(2))).done];
     },
   ),
   'gzip is decoded': encoded('gzip', () => gzipSync('hello')),

@@ -89,7 +89,13 @@ export const slowStream = (chunks: string[]) =>
     },
   });
 
-export const readText = async (reader: ReadableStreamDefaultReader) => decode((await reader.read()).value);
+/** Reads chunks until the text has at least this length. */
+export async function readText(reader: ReadableStreamDefaultReader, length = 0) {
+  let text = '';
+  do text += decode((await reader.read()).value);
+  while (text.length < length);
+  return text;
+}
 
 export const pathOf = (request: Request) => new URL(request.url).pathname;
 

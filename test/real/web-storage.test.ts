@@ -4,12 +4,6 @@ import { play } from '../async/play.ts';
 import { recorded } from './recording.ts';
 import { STORAGE_CASES, TAB_MS } from './web-storage-cases.ts';
 
-/** The results that differ from Chromium's. */
-const DIFFERENCES = {
-  // fake-indexeddb keeps a transaction active for as long as it has requests.
-  'a busy transaction is inactive in a timer': ['none'],
-};
-
 async function observe(name: string): Promise<unknown[]> {
   const results = [];
   const { length } = STORAGE_CASES[name];
@@ -31,9 +25,5 @@ async function observe(name: string): Promise<unknown[]> {
 }
 
 test.each(Object.keys(STORAGE_CASES))('storage is compared with Chromium: %s', async (name) => {
-  expect(await observe(name)).toEqual(DIFFERENCES[name] ?? recorded('web-storage')[name]);
-});
-
-test('each listed difference is one', () => {
-  for (const [name, results] of Object.entries(DIFFERENCES)) expect(recorded('web-storage')[name]).not.toEqual(results);
+  expect(await observe(name)).toEqual(recorded('web-storage')[name]);
 });

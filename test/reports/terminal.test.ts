@@ -50,7 +50,7 @@ test('a step shows its changes, its source and the point of no return, but no pa
 
 test('a passing search leaves the details of its gaps to the documents', () => {
   const entry = { summary: searched(named('split-brain-fenced'), 'clocks', { count: 1 }), findings: [] };
-  expect(searchText(entry)).toMatch(/^(.*\n){1,4} +not tested +clock of replica nodes\nresult: PASSED$/);
+  expect(searchText(entry)).toMatch(/^(.*\n){1,4} +not tested +clock of client nodes, replica nodes\nresult: PASSED$/);
   expect(searchMarkdown(entry)).toMatch(/scenario limits[^]*had no effect/);
 });
 

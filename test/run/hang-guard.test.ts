@@ -3,8 +3,9 @@ import { AsyncLocalStorage, AsyncResource, executionAsyncId } from 'node:async_h
 import { expect, test } from '@jest/globals';
 import { override } from '../../sim/async/overlay.ts';
 import { hangGuardOf } from '../../sim/run/hangs/hang-guard.ts';
-import { hostTime, inOwnAsyncContext, returnsWithin } from '../../sim/run/hangs/interrupt.ts';
+import { hostTime, returnsWithin } from '../../sim/run/hangs/interrupt.ts';
 import { hangsOf } from '../../sim/run/hangs/known-hangs.ts';
+import { inOwnAsyncContext } from '../../sim/run/hangs/repair.ts';
 import { Sampler } from '../../sim/run/hangs/sampler.ts';
 
 const HOUR_MS = 3_600_000;

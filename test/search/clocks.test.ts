@@ -86,7 +86,7 @@ describe('no schedule exceeds an assumption @slow', () => {
     ((kind === 'pause' || kind === 'stall' || mode === 'pause') && length > ms(120)) ||
     (kind === 'clog' && length > ms(80)) ||
     (kind === 'reorder' && window > ms(80)) ||
-    (extra !== undefined && !(extra.max <= ms(80)));
+    (extra !== undefined && !((extra.max ?? extra.value) <= ms(80)));
 
   test.each(['alternate', 'random', 'reactive', 'storm'])(
     'about drift, pauses and delay, with the strategy %s',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { firstFinding } from '../../bench/deep-bugs/first-finding.ts';
-import { DEEP_BUGS, HELD_OUT_BUGS } from '../../bench/deep-bugs/index.ts';
+import { ALL_BUGS, DEEP_BUGS, HELD_OUT_BUGS } from '../../bench/deep-bugs/index.ts';
 import { readOptions } from '../../bench/deep-bugs/options.ts';
 import { resultTable } from '../../bench/deep-bugs/table.ts';
 import { ConfigError, parseSchedule, run } from '../../sim/index.ts';
@@ -65,7 +65,7 @@ describe('the benchmark', () => {
   });
 
   test('selects all bugs unless some are named', () => {
-    expect(readOptions([])).toMatchObject({ bugs: DEEP_BUGS, strategies: ['random', 'alternate'], most: 1500 });
+    expect(readOptions([])).toMatchObject({ bugs: ALL_BUGS, strategies: ['random', 'alternate'], most: 1500 });
     expect(readOptions(['--strategy', 'reactive', '--seeds', '2', '--fixed', 'figure-8'])).toMatchObject({
       bugs: [{ name: 'figure-8' }],
       strategies: ['reactive'],

@@ -24,7 +24,7 @@ describe('the faults of the default search', () => {
 
   test('are summarised by their first and last moment', () => {
     const { faultTimes } = searched(peers(), 'mixed').coverage;
-    expect(faultTimes).toEqual({ from: 0, until: s(3), duration: s(3), extension: ms(375), storms: 38 });
+    expect(faultTimes).toEqual({ from: 0, until: s(3), duration: s(3), extension: ms(375), storms: 47 });
   });
 
   test('keep declared quiet periods, in runs of the declared length', () => {

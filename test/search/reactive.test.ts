@@ -56,9 +56,9 @@ describe('the strategies', () => {
 
   test('alternate by default', () => {
     const both = space(undefined);
-    expect(both.trial(14)).toEqual(space('random').trial(3));
+    expect(both.trial(23)).toEqual(space('random').trial(3));
     expect(both.trial(7)).toEqual(space('storm').trial(3));
-    expect(both.trial(17)).toEqual(space('reactive').trial(3));
+    expect(both.trial(29)).toEqual(space('reactive').trial(3));
   });
 
   test('give a random schedule if a profile has no aimed moves', () => {

@@ -18,13 +18,13 @@ import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
 import { TrialRuns } from '../../sim/search/trials/trial-runs.ts';
 import redeliver from '../fixtures/protocols/redeliver.ts';
 
-test('a stale cursor needs a few of the 94 faults that found it @slow', () => {
+test('a stale cursor needs a few of the 40 faults that found it @slow', () => {
   const params = { fixed: false };
   const { profiles } = nemesisOf(redeliver, params);
   const search = new MixedSearch(redeliver, { seed: '2', params, profiles, strategy: 'alternate' });
-  const outcome = search.outcome(187);
-  expect(outcome.schedule.length).toBeGreaterThan(50);
-  const { finding } = investigate(search.spaceAt(187), outcome, outcome.violated[0]);
+  const outcome = search.outcome(276);
+  expect(outcome.schedule.length).toBe(40);
+  const { finding } = investigate(search.spaceAt(276), outcome, outcome.violated[0]);
   expect(finding.schedule.length).toBeLessThanOrEqual(3);
   expect(replay(redeliver, finding.repro).result.status).toBe('violated');
 });

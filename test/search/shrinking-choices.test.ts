@@ -11,7 +11,7 @@ describe('the choices of an exercise', () => {
   const numbered = (calls) => Object.fromEntries(calls.map((call, i) => [`call ${i + 1}`, call]));
   const shrunk = (choices, fails, calmChoices = {}) =>
     after(
-      (m) => shrinkChoices(m, { choices, calmChoices }),
+      (m) => shrinkChoices(m, { choices, calmChoices, aliases: {} }),
       trialOf([]),
       ({ limited }) => fails(callsIn(limited.choices), limited.choices),
     ).limited?.choices;
@@ -102,7 +102,7 @@ describe('the choices of an exercise', () => {
     let reports = 0;
     const pass = (m) => {
       m.onStep = () => reports++;
-      shrinkChoices(m, { choices, calmChoices: {} });
+      shrinkChoices(m, { choices, calmChoices: {}, aliases: {} });
       m.onStep();
     };
     const { tried } = after(pass, trialOf([]), ({ limited }) => callsIn(limited.choices).length >= 37);
@@ -115,7 +115,7 @@ describe('the choices of an exercise', () => {
     const details = ({ limited }) => ({ limited, exercise: { choices: used } });
     const runs = runsWhere(({ limited }) => 'call 1' in limited.choices, 'always', { details });
     const m = new ShrinkState(new Oracle(runs, { property, budget: 99 }), trialOf([]));
-    shrinkChoices(m, { choices: { ...used, 'unused() #1': { wait: 5 } }, calmChoices: {} });
+    shrinkChoices(m, { choices: { ...used, 'unused() #1': { wait: 5 } }, calmChoices: {}, aliases: {} });
     expect(runs.tried.slice(1).filter(({ limited }) => 'unused() #1' in limited.choices)).toEqual([]);
     expect(m.trial.limited.choices).toEqual(used);
   });

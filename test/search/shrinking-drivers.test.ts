@@ -203,7 +203,11 @@ describe('shrinking', () => {
     ['agree with complete ones', always, []],
     ['have misled it', ({ limited }) => JSON.stringify(limited ?? 'b').includes('"b"'), [{ action: 'b' }]],
   ])('of an exercise keeps only the necessary calls if its shortened runs %s', (_, fails, expected) => {
-    const exercise = { choices: { 'call 1': { action: 'a' }, 'call 2': { action: 'b' } }, calmChoices: {} };
+    const exercise = {
+      choices: { 'call 1': { action: 'a' }, 'call 2': { action: 'b' } },
+      calmChoices: {},
+      aliases: {},
+    };
     const runs = showing(fails, { exercise }, 'eventually', violating({ ...pair, duration: () => ms(1) }));
     const { trial } = shrink(runs, trialOf([]), { property });
     expect(Object.values(trial.limited.choices)).toEqual(expected);

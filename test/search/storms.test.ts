@@ -22,10 +22,10 @@ import { missedSlo, notice, peers, searched } from './storm-scenarios.ts';
 const spaceOf = (scenario, options = {}) =>
   new SearchSpace(scenario, { seed: '1', profile: profileNamed('mixed'), strategy: 'storm', ...options });
 
-/** Returns the first 60 storms without bare quorums, which have their own tests. */
+/** Returns the first 60 storms that are no slow worlds, which have their own tests. */
 function storms(limits, options) {
   const space = spaceOf(peers({ nemesis: { limits } }), options);
-  const turns = Array.from({ length: 120 }, (_, k) => k).filter((k) => space.stormAt(k).mix.quorums === undefined);
+  const turns = Array.from({ length: 120 }, (_, k) => k).filter((k) => space.stormAt(k).mix.slow === undefined);
   return turns.slice(0, 60).map((k) => space.trial(k).faults);
 }
 

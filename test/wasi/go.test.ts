@@ -88,7 +88,7 @@ goTest('a panic explains a failed start, and a missing feature is a gap', async 
   };
   expect(await endOf('panic')).toEqual([2, false, expect.stringMatching(PANIC)]);
   expect(await endOf('deadlock')).toEqual([2, false, expect.stringContaining('all goroutines are asleep')]);
-  expect(await endOf('exec, then panic')).toEqual([2, false, undefined]);
+  expect(await endOf('exec, then panic')).toEqual([2, false, expect.stringContaining('`ls`')]);
   expect(await endOf('exec, then return')).toEqual([0, true, expect.stringContaining('`ls`')]);
   expect(await endOf('exec')).toEqual([1, true, expect.stringContaining('child process')]);
   expect(await endOf('recurse')).toEqual([134, true, expect.stringContaining('recursion')]);

@@ -17,7 +17,8 @@ import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import type { Investigated } from '../../../sim/search/results/investigate.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
 import type { BisectionRequest, TimingFailure } from '../../../sim/search/results/timing-failure.ts';
-import type { Stress } from '../../../sim/search/strategies/stressed-timing.ts';
+import type { AimRequest } from '../../../sim/search/results/aimed-timing.ts';
+import type { SearchTiming, Stress } from '../../../sim/search/strategies/stressed-timing.ts';
 import type { RunCounts } from '../../../sim/search/trials/run-counter.ts';
 import type { StrategyChoice } from '../../../harness/pages/file-names.ts';
 import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
@@ -86,7 +87,8 @@ export type SearchTask =
   /** Runs these schedules in order, or fewer if the search stops or has no more. */
   | ({ readonly kind: 'schedules' } & Batch)
   | ({ readonly kind: 'investigate' } & InvestigationRequest)
-  | ({ readonly kind: 'bisect'; readonly stress: Stress } & BisectionRequest)
+  | ({ readonly kind: 'bisect'; readonly timing: Stress } & BisectionRequest)
+  | ({ readonly kind: 'aim'; readonly timing: Stress } & AimRequest)
   /** Finds the nodes that read their wall clock. */
   | { readonly kind: 'wall readers' }
   /** Runs this schedule with tracing. Its faults are generated unless they are given. */
@@ -117,13 +119,13 @@ export interface Batch {
   readonly indices: readonly number[];
   /** Whether this reruns schedules whose results were lost. If so, the stop flag is ignored. */
   readonly again?: boolean;
-  /** The bad timing whose tolerance is measured. All other timing is then mild. */
-  readonly stress?: Stress | undefined;
+  /** Replaces the scenario's assumptions in a measurement of tolerances. */
+  readonly timing?: SearchTiming | undefined;
   /** Set if the search ends at its first failure, so that the rest of the batch need not run. */
   readonly bail?: { readonly secondary: readonly string[] } | undefined;
 }
 
-export type BatchOptions = Pick<Batch, 'stress' | 'bail'>;
+export type BatchOptions = Pick<Batch, 'timing' | 'bail'>;
 
 /** `failure` is absent if it has not occurred again. */
 export interface Bisected {

@@ -9,6 +9,7 @@ import { disableHelperThreads } from '../../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from '../base/double-run.ts';
 import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
 import type { BisectionRequest } from '../../../sim/search/results/timing-failure.ts';
+import type { AimRequest, AimResult } from '../../../sim/search/results/aimed-timing.ts';
 import type { Stress } from '../../../sim/search/strategies/stressed-timing.ts';
 import type {
   BatchOptions,
@@ -89,8 +90,12 @@ export class SearchPool implements Workers {
     return this.ask({ kind: 'schedules', indices, again, ...options }, timeout);
   }
 
-  bisect(request: BisectionRequest & { readonly stress: Stress }, timeout: TimeoutSource): Promise<Bisected> {
+  bisect(request: BisectionRequest & { readonly timing: Stress }, timeout: TimeoutSource): Promise<Bisected> {
     return this.ask({ ...request, kind: 'bisect' }, timeout);
+  }
+
+  aim(request: AimRequest & { readonly timing: Stress }, timeout: TimeoutSource): Promise<AimResult> {
+    return this.ask({ ...request, kind: 'aim' }, timeout);
   }
 
   wallReaders(timeout: TimeoutSource): Promise<WallReaders> {

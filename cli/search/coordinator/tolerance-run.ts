@@ -8,6 +8,11 @@ import { LostWorker } from '../../host/watchdog.ts';
 import type { Interruptible } from './interruptible.ts';
 import type { SearchPool } from './search-pool.ts';
 
+function describeStep({ kind, timing }: ToleranceStep): string {
+  if ('assumed' in timing) return 'the suggested assumptions';
+  return `${TIMING_NAMES[timing.kind]} ${kind === 'bisect' ? 'below' : 'at'} ${amountText(timing.kind, timing.amount)}`;
+}
+
 export class ToleranceRun implements Interruptible {
   interrupted = false;
   readonly warnings: Warning[] = [];
@@ -27,19 +32,21 @@ export class ToleranceRun implements Interruptible {
     return { ...done, findings: this.search.failures.size, ...(step && { step }) };
   }
 
-  /** @throws Exit if a run kills or hangs its worker. */
-  async run(): Promise<void> {
+  /**
+   * Calls `save` whenever the examples may have changed.
+   * @throws Exit if a run kills or hangs its worker.
+   */
+  async run(save: () => void): Promise<void> {
     const steps = this.search.steps();
     try {
       for (let next = steps.next(); next.done !== true;) {
         const step = next.value;
-        const { kind, amount } = step.stress;
-        this.done.step = `${TIMING_NAMES[kind]} ${step.kind === 'bisect' ? 'below' : 'at'} ${amountText(kind, amount)}`;
-        const answer =
-          step.kind === 'bisect' ? (await this.pool.bisect(step, this.timeout)).failure : await this.outcomesOf(step);
+        this.done.step = describeStep(step);
+        const answer = await this.answerTo(step);
         // A search that was cut short has not passed.
-        if (this.interrupted && step.kind === 'schedules') return;
+        if (this.interrupted && step.kind !== 'bisect') return;
         next = steps.next(answer);
+        if (step.kind === 'bisect') save();
       }
     } catch (error) {
       throw error instanceof LostWorker ? error.toExit(this.done.step) : error;
@@ -52,6 +59,12 @@ export class ToleranceRun implements Interruptible {
     this.interrupted = true;
   }
 
+  private async answerTo(step: ToleranceStep): Promise<unknown> {
+    if (step.kind === 'schedules') return this.outcomesOf(step);
+    if (step.kind === 'aim') return this.pool.aim(step, this.timeout);
+    return (await this.pool.bisect(step, this.timeout)).failure;
+  }
+
   /** Each worker takes the next schedule, until an earlier one has failed. */
   private async outcomesOf(step: Extract<ToleranceStep, { kind: 'schedules' }>): Promise<readonly TriagedOutcome[]> {
     const all: TriagedOutcome[] = [];
@@ -62,7 +75,7 @@ export class ToleranceRun implements Interruptible {
       while (next < end && !this.interrupted) {
         const position = next++;
         try {
-          const ran = await this.pool.schedules([step.from + position], false, this.timeout, { stress: step.stress });
+          const ran = await this.pool.schedules([step.from + position], false, this.timeout, { timing: step.timing });
           const outcome = (all[position] = ran.outcomes[0] as TriagedOutcome);
           this.warnings.push(...(ran.warnings ?? []));
           this.done.schedules++;

@@ -22,8 +22,9 @@ import { isPrimaryFailure } from '../../../sim/search/coordinator.ts';
 import { preferringNew } from '../../../sim/search/known/prefer-new.ts';
 import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import { spacesOf, type Spaces } from '../../../sim/search/repros/neighbourhood.ts';
+import { aimTiming, type AimResult } from '../../../sim/search/results/aimed-timing.ts';
 import { bisectFailure } from '../../../sim/search/results/timing-failure.ts';
-import { withMildTiming, type Stress } from '../../../sim/search/strategies/stressed-timing.ts';
+import { withTiming, type SearchTiming } from '../../../sim/search/strategies/stressed-timing.ts';
 import { surveyOf } from '../../../sim/search/strategies/survey.ts';
 import type { PilotProgress } from '../../../sim/search/strategies/sources.ts';
 import { investigateFailure, trialAt, type InvestigationRequest } from '../../../sim/search/tasks.ts';
@@ -84,7 +85,7 @@ const textOf = (error: Error): string => messageOf(error, setting.base);
 let scenario: Promise<Scenario> | undefined;
 let observer = new RunObserver();
 /** The fault search, created by its first task. A measurement of tolerances has one for each amount. */
-let search: { readonly spaces: Spaces; readonly stress: Stress | undefined } | undefined;
+let search: { readonly spaces: Spaces; readonly timing: SearchTiming | undefined } | undefined;
 /** The runs of the current task. */
 let used = { runs: 0, events: 0 };
 let isInvestigating = false;
@@ -134,7 +135,16 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Res
   }
 });
 
-type Answer = Schedules | Investigation | Recording | OrderResult | Baseline | Experimented | Bisected | WallReaders;
+type Answer =
+  | Schedules
+  | Investigation
+  | Recording
+  | OrderResult
+  | Baseline
+  | Experimented
+  | Bisected
+  | AimResult
+  | WallReaders;
 type Response = Answer | FindingEntry | Reset | WorkerError;
 
 const shared = IS_REUSED ? new SharedObjects() : undefined;
@@ -158,9 +168,13 @@ function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' | '
     case 'investigate':
       return { ...lookInto(loaded, task), ...observer.observed };
     case 'bisect': {
-      const space = searchOf(loaded, task.stress).spaceAt(task.outcome.index);
+      const space = searchOf(loaded, task.timing).spaceAt(task.outcome.index);
       const options = { stop: stopped, known: setting.known, errorText: textOf };
-      return { failure: bisectFailure(space, task.stress.kind, task, options) };
+      return { failure: bisectFailure(space, task.timing.kind, task, options) };
+    }
+    case 'aim': {
+      const space = searchOf(loaded, task.timing).spaceAt(task.outcome.index);
+      return aimTiming(space, task.timing, task, { stop: stopped, known: setting.known });
     }
     case 'wall readers':
       return { nodes: surveyOf(loaded, loaded, setting.params, nemesisOf(loaded, setting.params)).readers };
@@ -207,12 +221,12 @@ const reviewRoutes = (result: RunResult, repro: Repro): RunResult =>
     ? result
     : undecidedIfStale(result, repro);
 
-function searchOf(loaded: Scenario, stress?: Stress): Spaces {
-  if (search !== undefined && isSameData(search.stress, stress)) return search.spaces;
+function searchOf(loaded: Scenario, timing?: SearchTiming): Spaces {
+  if (search !== undefined && isSameData(search.timing, timing)) return search.spaces;
   const { seed, params, strategy, repros } = setting;
   const profiles = setting.profiles.map((name) => profileNamed(name));
-  const searched = stress === undefined ? loaded : withMildTiming(loaded, stress);
-  search = { spaces: spacesOf(searched, { seed, params, strategy, profiles }, repros, reviewRoutes), stress };
+  const searched = timing === undefined ? loaded : withTiming(loaded, timing);
+  search = { spaces: spacesOf(searched, { seed, params, strategy, profiles }, repros, reviewRoutes), timing };
   return search.spaces;
 }
 
@@ -222,13 +236,13 @@ let watch: DivergenceWatch | undefined;
 const divergenceWatch = (): DivergenceWatch =>
   (watch ??= new DivergenceWatch((one) => observer.warn(one), { ...CALLER, hasPrograms: hasPrograms() }));
 
-function runSchedules(loaded: Scenario, { indices, again = false, stress, bail }: Batch): Schedules {
+function runSchedules(loaded: Scenario, { indices, again = false, timing, bail }: Batch): Schedules {
   const began = performance.now();
   let hasFailed = false;
   const outcomes = indices.flatMap((index) => {
     if (hasFailed || (!again && schedulesStopped())) return [];
     pulse.beginSchedule();
-    const space = searchOf(loaded, stress).spaceAt(index);
+    const space = searchOf(loaded, timing).spaceAt(index);
     if (index >= space.size) return [];
     const outcome = outcomeAt(space, index);
     hasFailed = bail !== undefined && isPrimaryFailure(outcome, bail.secondary);

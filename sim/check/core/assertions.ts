@@ -123,7 +123,7 @@ function mistakeIn(condition: unknown, message: unknown, hasRoom: boolean): stri
 }
 
 /** Returns one line, without the stack traces of errors. A browser has no `inspect`. */
-function formatValue(value: unknown): string {
+export function formatValue(value: unknown): string {
   const util = nodeModule('node:util');
   const text = (util?.inspect(value, { customInspect: false, depth: 4 }) ?? canonicalJson(value))
     .replaceAll(/\n +at .*?(?=(,| \{)?$)/gm, '')

@@ -89,7 +89,9 @@ const SPAN_FIELDS: PropertyDescriptorMap = Object.fromEntries(
     {
       enumerable: true,
       get(this: WorldView) {
-        return this.span[field];
+        const value = this.span[field];
+        const isEnd = typeof value === 'number' && field !== 'firstFaultAt';
+        return isEnd ? Math.max(value, this.freedoms.hiddenUntil) : value;
       },
     },
   ]),
@@ -108,6 +110,7 @@ class WorldView implements RunView {
   readonly cite: RunView['cite'];
   private readonly world: World;
   readonly span: RunSpan;
+  readonly freedoms: World['freedoms'];
   steadyState: RunView['steadyState'] = undefined;
   /** The name of the check whose `begin` is running, and which therefore owns new observers. */
   beginning: string | undefined = undefined;
@@ -118,6 +121,7 @@ class WorldView implements RunView {
   constructor(world: World, span: RunSpan) {
     this.world = world;
     this.span = span;
+    this.freedoms = world.freedoms;
     Object.defineProperties(this, SPAN_FIELDS);
     this.follow = followerOf(world.history);
     this.cite = citerOf(world.history);

@@ -56,7 +56,7 @@ export interface SplitWritesOptions extends TimedOnLinks {
  */
 export const splitWrites = (fault: SplitWritesOptions): FaultOf<'split-writes'> => plan('split-writes', fault);
 
-export interface LinkDelayOptions extends TimedOnLinks {
+export interface LinkDelayOptions extends TimedOnMessages {
   /**
    * The latency to add: a duration, or a distribution that is sampled once per link and direction, so that it does not
    * reorder messages.

@@ -96,7 +96,7 @@ function textOf(fault: Fault, names: Names): string {
     case 'split-writes':
       return `${fault.reset === true ? 'reset inside a write' : 'split writes'} ${way(fault)}`;
     case 'link-delay':
-      return `delay ${way(fault)} ${both(ifTimes(fault.factor), fault.extra && `+${law(fault.extra)}`)}`;
+      return `delay ${fault.messages ? `${countText(fault.messages)} ` : ''}${way(fault)} ${both(ifTimes(fault.factor), fault.extra && `+${law(fault.extra)}`)}`;
     case 'jitter':
       return `jitter ${way(fault)} +${law(fault.extra)}`;
     case 'loss':
@@ -148,10 +148,11 @@ type LinkFault = {
     | 'bandwidth';
 };
 
+const countText = ({ length }: readonly unknown[]): string => `${length} message${length === 1 ? '' : 's'}`;
+
 function shareText({ probability, messages }: FaultOf<'loss' | 'duplicate' | 'reorder'>): string {
   if (messages === undefined) return percent(probability);
-  const count = `of ${messages.length} message${messages.length === 1 ? '' : 's'}`;
-  return probability === 1 ? count : `${percent(probability)} ${count}`;
+  return `${probability === 1 ? '' : `${percent(probability)} `}of ${countText(messages)}`;
 }
 
 /** Describes process, clock, disk, multi-node, load and release faults. */

@@ -54,7 +54,9 @@ function flap(fault: FaultOf<'flapping'>, force: ActiveFault): void {
   cut();
 }
 
-const keysOf = ({ messages }: FaultOf<'loss' | 'duplicate' | 'reorder'>): ReadonlySet<string> | undefined =>
+const keysOf = ({
+  messages,
+}: FaultOf<'link-delay' | 'loss' | 'duplicate' | 'reorder'>): ReadonlySet<string> | undefined =>
   messages && new Set(messages.map((message) => messageKey(...message)));
 
 const disturbanceOf = (fault: LinkFault): Disturbance => {
@@ -64,6 +66,7 @@ const disturbanceOf = (fault: LinkFault): Disturbance => {
         kind: 'delay',
         factor: fault.factor ?? 1,
         perLink: true,
+        messages: keysOf(fault),
         ...(fault.extra === undefined ? {} : { extra: compile(fault.extra) }),
       };
     case 'jitter':

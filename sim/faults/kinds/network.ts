@@ -69,7 +69,7 @@ export type ConnectionCloseFault = Momentary & OnLinks & { readonly kind: 'conne
 
 /** The data of a `linkDelay` fault. */
 export type LinkDelayFault = Lasting &
-  OnLinks & {
+  OnMessages & {
     readonly kind: 'link-delay';
     /** The latency to add, sampled once per link. */
     readonly extra?: DistributionSpec | undefined;

@@ -38,6 +38,11 @@ export class Arena {
     return this.limits.releaseEffects;
   }
 
+  /** Only a declared bound allows it: no machine keeps running while its monotonic clock stands still. */
+  get mayStopTimers(): boolean {
+    return (this.limits.timing.drift ?? 0) >= 1_000_000;
+  }
+
   /** Returns the nodes that a fault family may target. */
   targets(family: FaultFamily): readonly NemesisNode[] {
     return this.nodes.filter((node) => this.allows(node, family));

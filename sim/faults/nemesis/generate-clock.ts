@@ -7,10 +7,7 @@ const SHIFTS = [ms(10), ms(100), ms(500), s(2), s(10)] as const;
 /** Drift rates, from a poor oscillator (about 200 ppm) to a virtual machine that is starved of CPU time. */
 const PPM = [200, 2_000, 20_000, 100_000, 300_000] as const;
 
-/**
- * Drift and freeze have double weight, because they affect every timer, while a wrong wall clock affects only code that
- * reads it.
- */
+/** Drift has double weight, because it affects every timer, and so has a freeze, which can stop either clock. */
 const MODES = ['offset', 'step', 'drift', 'drift', 'freeze', 'freeze', 'ntp'] as const;
 
 export const generateClock: FaultGenerator = ({ arena, random, severity }) => {
@@ -26,8 +23,10 @@ export const generateClock: FaultGenerator = ({ arena, random, severity }) => {
       return [clockStep({ ...hit, by: either(pickBySeverity(random, severity, SHIFTS)) })];
     case 'drift':
       return [clockDrift({ ...hit, ppm: either(pickBySeverity(random, severity, PPM)) })];
-    case 'freeze':
-      return [clockFreeze({ ...hit, clock: random.pick(['wall', 'monotonic', 'both'] as const) })];
+    case 'freeze': {
+      const clock = random.pick(['wall', 'monotonic', 'both'] as const);
+      return [clockFreeze({ ...hit, clock: arena.mayStopTimers ? clock : 'wall' })];
+    }
     case 'ntp':
       return [ntpLoss(hit)];
   }

@@ -129,8 +129,8 @@ const DISK_MODES = ['slow', 'full', 'fsync', 'torn'] as const;
 /**
  * Generates a disk fault. A full disk, a failing `fsync` and a torn write count as taking the node down, because a
  * careful node stops after a failed write or sync. The node is therefore restarted when the fault ends. A failing
- * `fsync` may lose data, so it is generated only if a quorum survives without the node. An async node that
- * has not opted into errors gets a torn write instead.
+ * `fsync` may lose data, so it is generated only if a quorum survives without the node. The storage of an async
+ * node loses only the writes that it rejects, so it needs no quorum.
  */
 export const generateDisk: FaultGenerator = (draw) => {
   const { arena, random, severity, room } = draw;
@@ -140,13 +140,14 @@ export const generateDisk: FaultGenerator = (draw) => {
   const { node, hit, window } = target;
   if (mode === 'slow') return [diskSlow({ ...hit, factor: pickBySeverity(random, severity, [2, 10, 50, 200]) })];
   if (room < 2 || !arena.targets('crash').includes(node)) return [];
-  if (mode === 'torn' || node.hasNoDiskErrors === true) {
+  if (mode === 'torn') {
     const { at, ...rest } = arena.within(window, 0.5, 1);
     return [tornWrite(hit), crash({ node: hit.node, at, ...rest })];
   }
   const again = restart({ node: hit.node, at: hit.at + hit.for });
   if (mode === 'full') return [diskFull(hit), again];
-  return arena.unrestricted || arena.sizeOf(node.role) >= KEEPS_QUORUM_FROM ? [fsyncFail(hit), again] : [];
+  const keepsData = node.isAsync === true || arena.sizeOf(node.role) >= KEEPS_QUORUM_FROM;
+  return arena.unrestricted || keepsData ? [fsyncFail(hit), again] : [];
 };
 
 /**

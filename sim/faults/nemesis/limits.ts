@@ -92,7 +92,7 @@ export interface NemesisLimits {
   readonly maxClockSkew?: Duration;
   /**
    * The assumed largest rate error of one clock, in parts per million. Two clocks can differ by twice that. Below a million,
-   * no clock freezes.
+   * no clock freezes. A monotonic clock freezes only if this is set to at least a million.
    * @defaultValue No limit.
    */
   readonly maxClockDriftPpm?: number;

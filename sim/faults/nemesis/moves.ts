@@ -7,12 +7,14 @@ import {
   connectionReset,
   crash,
   duplicate,
+  fsyncFail,
   isolate,
   kill,
   loss,
   partition,
   partitionOneWay,
   pause,
+  restart,
   tornWrite,
 } from '../constructors/index.ts';
 import type { Fault } from '../core/fault.ts';
@@ -92,6 +94,25 @@ const reset = onLink('loss', 2, 'out', (link, { at, node, random }) => {
   return connectionClose({ at, from: ends, to: ends });
 });
 
+/** The code of an async node has its own path for a write that fails. */
+const FAILED_WRITE_SHARE = 0.4;
+
+type Hit = { readonly node: string } & ReturnType<TargetedArena['window']>;
+
+const failedWrite = (hit: Hit): Fault[] => [fsyncFail(hit), restart({ node: hit.node, at: hit.at + hit.for })];
+
+/** A move that takes a node down while it has a write that is not durable. */
+const onWrite = (make: (hit: Hit, arena: TargetedArena) => readonly Fault[]): Move => ({
+  family: 'disk',
+  weight: 4,
+  make(arena) {
+    const { node, hasUnsynced, room } = arena;
+    if (!hasUnsynced || room < 2 || !arena.mayHit(node, 'disk') || !arena.mayHit(node, 'crash')) return [];
+    const window = arena.window();
+    return arena.claim([node], window) ? make({ node: node.id, ...window }, arena) : [];
+  },
+});
+
 const CLOCK_STEPS = [ms(100), ms(500), s(2), s(10)] as const;
 
 const MOVES = {
@@ -138,22 +159,9 @@ const MOVES = {
       return [duplicate({ from: [from.id], to: arena.everyTarget('duplicate'), probability: 1, ...arena.window() })];
     },
   },
-  tear: {
-    family: 'disk',
-    weight: 4,
-    make(arena) {
-      if (
-        !arena.hasUnsynced ||
-        arena.room < 2 ||
-        !arena.mayHit(arena.node, 'disk') ||
-        !arena.mayHit(arena.node, 'crash')
-      )
-        return [];
-      const window = arena.window();
-      const hit = { node: arena.node.id, ...window };
-      return arena.claim([arena.node], window) ? [tornWrite(hit), crash(hit)] : [];
-    },
-  },
+  tear: onWrite((hit, { node, random }) =>
+    node.isAsync === true && random.chance(FAILED_WRITE_SHARE) ? failedWrite(hit) : [tornWrite(hit), crash(hit)],
+  ),
   disk: generated('disk', 2, (arena) => arena.hasUnsynced),
   clockStep: {
     family: 'clock',
@@ -171,6 +179,8 @@ const MOVES = {
   permanent: generated('permanent', 1),
 } as const satisfies Readonly<Record<string, Move>>;
 
+export const CRASH: Move = MOVES.crash;
+
 /** The moves that take the step's own node out of the system, and so start a recovery or an election. */
 export const OUTAGE_MOVES: readonly Move[] = [MOVES.crash, MOVES.tear, MOVES.isolate];
 
@@ -179,6 +189,9 @@ export const CHURN_MOVES: readonly Move[] = [MOVES.crash, MOVES.cut, MOVES.cut, 
 
 /** Fails the call of the step at once, so that the other calls on its link can succeed. */
 export const FAIL_CALL: Move = onLink('loss', 1, 'out', (link, { at }) => connectionReset({ at, ...link }));
+
+/** Makes the write of an async node's step reject. */
+export const FAIL_WRITE: Move = onWrite((hit, { node }) => (node.isAsync === true ? failedWrite(hit) : []));
 
 /** Returns the moves that a profile allows. */
 export const movesOf = ({ families, allKinds = false }: NemesisProfile, usesTcp = false): readonly Move[] =>

@@ -37,8 +37,8 @@ export interface NemesisNode {
   readonly elects?: true;
   /** Set if the node has the option `throttles`. */
   readonly throttles?: true;
-  /** @internal Set for an async node without the option `storageErrors`. */
-  readonly hasNoDiskErrors?: true;
+  /** @internal Set for an async node. */
+  readonly isAsync?: true;
 }
 
 /** The nodes and the length of a run, for which a schedule is generated. */

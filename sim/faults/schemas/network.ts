@@ -78,6 +78,15 @@ const connectionReset = v.strictObject({
 
 const connectionClose = v.strictObject({ ...connectionReset.entries, kind: v.literal('connection-close') });
 
+const MESSAGE = 'a sender, a receiver and the number of a message on that link, such as ["n1", "n2", 7]';
+const message = v.pipe(
+  v.strictTuple([v.string(MESSAGE), v.string(MESSAGE), v.pipe(v.number(MESSAGE), v.safeInteger(MESSAGE))], MESSAGE),
+  v.readonly(),
+);
+const messages = v.optional(
+  v.pipe(v.array(message, 'a list of messages'), v.nonEmpty('at least one message'), v.readonly()),
+);
+
 const linkDelay = v.pipe(
   v.strictObject({
     kind: v.literal('link-delay'),
@@ -85,6 +94,7 @@ const linkDelay = v.pipe(
     from: linkEnd,
     to: linkEnd,
     extra: v.optional(distribution),
+    messages,
     factor: v.optional(
       v.pipe(
         v.number('a factor from 1 to 1000000'),
@@ -100,15 +110,6 @@ const linkDelay = v.pipe(
 );
 
 const jitter = v.strictObject({ kind: v.literal('jitter'), ...timed, from: linkEnd, to: linkEnd, extra: distribution });
-
-const MESSAGE = 'a sender, a receiver and the number of a message on that link, such as ["n1", "n2", 7]';
-const message = v.pipe(
-  v.strictTuple([v.string(MESSAGE), v.string(MESSAGE), v.pipe(v.number(MESSAGE), v.safeInteger(MESSAGE))], MESSAGE),
-  v.readonly(),
-);
-const messages = v.optional(
-  v.pipe(v.array(message, 'a list of messages'), v.nonEmpty('at least one message'), v.readonly()),
-);
 
 const loss = v.strictObject({ kind: v.literal('loss'), ...timed, from: linkEnd, to: linkEnd, probability, messages });
 

@@ -8,8 +8,9 @@ import { durationText, ms } from '../../base/time.ts';
 import type { Limits } from '../../kernel/limits.ts';
 import { withRealHost } from '../../world/host/calls.ts';
 import { stackHere } from '../../world/host/simulated-host.ts';
-import { inOwnAsyncContext, repairProcess, returnsWithin } from './interrupt.ts';
+import { returnsWithin } from './interrupt.ts';
 import { commonest, LOCATING_MS, type Place } from './known-hangs.ts';
+import { inOwnAsyncContext, repairProcess } from './repair.ts';
 import { placeIn, returnsWhileSampled, sharedSampler } from './sampler.ts';
 import { timeoutMsOf } from './timeout.ts';
 

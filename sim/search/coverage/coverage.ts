@@ -70,6 +70,8 @@ export interface Coverage {
   readonly ownSometimes?: Coverage['sometimes'];
   /** @internal The keys of the scenario's `intended`. */
   readonly intended?: Readonly<Record<string, number>>;
+  /** The events of an exercise that only a stricter option would reject, by their description. Absent if there are none. */
+  readonly allowed?: Readonly<Record<string, number>>;
   /** The number of schedules that gave different results in two identical runs. Absent if none did. */
   readonly unrepeatable?: number;
   /** For each fault kind, the number of faults planned and the number that had no effect. */
@@ -179,6 +181,7 @@ export function coverageOf(
   const mix = FAULT_FAMILIES.filter((family) => families.has(family)).join('+');
   const faultTimes = faultTimesOf(result);
   const vacuity = vacuityOf(result);
+  const allowed = (result.status !== 'violated' && result.exercise?.allowed) || {};
   const ok = result.operations.filter(({ outcome }) => outcome === 'ok').length;
   return {
     schedules: 1,
@@ -191,6 +194,7 @@ export function coverageOf(
     ...(faultTimes && { faultTimes }),
     ...(result.actorWarnings && { actorWarnings: result.actorWarnings }),
     ...(vacuity && { vacuity }),
+    ...(Object.keys(allowed).length > 0 && { allowed }),
     ...(result.sessions && { sessions: mergeSessions(result.sessions) }),
     faults,
     mixes: { [mix === '' ? 'none' : mix]: { runs: 1, begun: result.operations.length, ok } },

@@ -15,6 +15,7 @@ import type { StormMix } from '../strategies/storm-mix.ts';
 import type { StormPlan } from '../strategies/storm.ts';
 import { familyOf } from '../../faults/core/traits.ts';
 import { groupOf } from '../trials/fault-places.ts';
+import { stylesAmong } from '../slow/slow-mix.ts';
 
 /** Returns storm `n` with the seed of its run, or undefined if the limits allow none. */
 export type StormSource = (n: number) => (StormPlan & { readonly seed: string }) | undefined;
@@ -43,10 +44,7 @@ function narrowed(mix: StormMix, families: readonly FaultFamily[]): StormMix {
     background: mix.background.filter((family) => families.includes(family)),
     hasFaultPoints: mix.hasFaultPoints && families.includes('load'),
     skew: families.includes('clock') ? mix.skew : 'none',
-    quorums:
-      mix.quorums && families.includes('loss')
-        ? { ...mix.quorums, ...(!families.includes('reorder') && { delay: 0 }) }
-        : undefined,
+    slow: mix.slow && { ...mix.slow, styles: stylesAmong(mix.slow.styles, families) },
   };
 }
 
@@ -76,8 +74,8 @@ export function focusedStorms(space: SearchSpace, faults: FaultSchedule, { findi
     if (plan === undefined) return undefined;
     const mix = narrowed(plan.mix, families);
     // Shrinking may have turned the storm's faults into those of another family.
-    const hasQuorums = mix.quorums !== undefined && faults.some((fault) => 'messages' in fault);
-    if (!hasQuorums && mix.network.length === 0 && mix.parts.every((part) => part === 'network')) return undefined;
+    if (!mix.slow?.styles.length && mix.network.length === 0 && mix.parts.every((part) => part === 'network'))
+      return undefined;
     const limits = { ...plan.setting.limits, spare: new Set(fresh.nemesis.limits.spare) };
     const seed = siblingSeed(first.seedAt(origin.k), n);
     return { ...plan, setting: { ...plan.setting, limits }, mix, seed };

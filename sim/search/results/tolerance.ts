@@ -16,7 +16,9 @@ export interface Tolerance {
   };
   /** The last search: its evaluated `schedules`, the largest amount that had an effect, and the schedules that `reached` it. */
   readonly noFailure?: { readonly amount: number; readonly schedules: number; readonly reached: number };
-  /** Set if there is neither. */
+  /** The bound to assume. An ordinary search has passed under the suggested bounds of all kinds together. */
+  readonly suggested?: number;
+  /** Set if there is neither `failed` nor `noFailure`. */
   readonly notTested?: (typeof UNTESTED_REASONS)[number];
 }
 

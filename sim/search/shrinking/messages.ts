@@ -82,7 +82,8 @@ export function listing(faults: FaultSchedule, ids: readonly string[], affected:
     if (!ids.includes(fault.id)) return fault;
     const messages = affected.filter(({ id }) => id === fault.id).map(({ message }) => message);
     const ends = (i: 0 | 1): string[] => [...new Set(messages.map((message) => message[i]))].sort();
-    return messages.length === 0 ? [] : ({ ...fault, from: ends(0), to: ends(1), probability: 1, messages } as Fault);
+    const certain = 'probability' in fault && { probability: 1 };
+    return messages.length === 0 ? [] : ({ ...fault, from: ends(0), to: ends(1), ...certain, messages } as Fault);
   });
 }
 

@@ -17,7 +17,7 @@ const isCall = (choice: Choice | undefined): boolean => choice?.['action'] !== u
 export function shrinkChoices(m: ShrinkState, failing: ExerciseRecord): void {
   const { onStep } = m;
   m.onStep = undefined;
-  new ChoiceShrinker(m, failing.choices).run(failing.calmChoices);
+  new ChoiceShrinker(m, failing).run(failing.calmChoices);
   m.onStep = onStep;
 }
 
@@ -25,10 +25,12 @@ class ChoiceShrinker {
   private readonly m: ShrinkState;
   /** The choices that the best run has used. */
   private choices: Choices;
+  private aliases: ExerciseRecord['aliases'];
 
-  constructor(m: ShrinkState, failing: Choices) {
+  constructor(m: ShrinkState, { choices, aliases }: ExerciseRecord) {
     this.m = m;
-    this.choices = failing;
+    this.choices = choices;
+    this.aliases = aliases;
   }
 
   run(calm: Choices): void {
@@ -42,6 +44,7 @@ class ChoiceShrinker {
       this.remove(() => this.names(false), withoutChoices);
       this.remove(() => fieldsOf(this.choices), withoutFields);
       this.remove(() => this.names(true), withoutChoices);
+      this.removeByAlias();
       this.removeWithUses();
       this.removeNeighbours();
       this.lowerNumbers();
@@ -69,7 +72,9 @@ class ChoiceShrinker {
     const { m } = this;
     if (!m.accept('operations', { ...m.trial, limited: { choices } })) return false;
     const { limited, exercise } = m.oracle.lastFailure ?? {};
-    this.choices = (limited?.choices === choices && exercise?.choices) || choices;
+    const record = limited?.choices === choices ? exercise : undefined;
+    this.choices = record?.choices ?? choices;
+    this.aliases = record?.aliases ?? this.aliases;
     return true;
   }
 
@@ -85,6 +90,21 @@ class ChoiceShrinker {
   private removeFields(names: readonly string[]): void {
     const fields = fieldsOf(this.choices).filter(([, field]) => names.includes(field));
     if (fields.length > 0) this.accept(withoutFields(this.choices, fields));
+  }
+
+  /** The name of a use has its arguments, which can depend on a key or an earlier call. Under its alias, it keeps its choice. */
+  private removeByAlias(): void {
+    const aliased = (choices: Choices): Choices =>
+      Object.fromEntries(Object.entries(choices).map(([name, choice]) => [this.aliases[name] ?? name, choice]));
+    if (!this.names(false).some((name) => Object.hasOwn(this.aliases, name))) return;
+    this.remove(
+      () => this.names(true),
+      (choices, some) => withoutChoices(aliased(choices), some),
+    );
+    this.remove(
+      () => fieldsOf(this.choices).filter(([, field]) => field === 'key'),
+      (choices, some) => withoutFields(aliased(choices), some),
+    );
   }
 
   /** Some choices count the uses of fakes. Removing a call that causes one must lower those counts too. */

@@ -7,7 +7,6 @@ import { schedule } from '../../faults/core/schedule.ts';
 import { RandomStream } from '../../random/stream.ts';
 import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
 import { pilotRun } from '../../run/pilot.ts';
-import { quorumsOf } from '../strategies/bare-quorums.ts';
 import type { StormMix } from '../strategies/storm-mix.ts';
 import { Storm, type StormPlan } from '../strategies/storm.ts';
 import { answerOf, Oracle, type OracleOptions } from '../trials/oracle.ts';
@@ -82,14 +81,13 @@ function varied({ mix, trial, size }: Example, { setting }: StormPlan, random: R
   const { begin } = setting.limits;
   const last = Math.max(begin, trial.faults.at(-1)?.at ?? begin);
   const late = Math.max(begin, last - random.between(0, SMALL * mix.gap));
-  const quorums = quorumsOf(mix);
-  if (quorums !== undefined) {
-    const from = random.pick([begin, mix.from, random.between(begin, last)]);
-    return { ...mix, from, quorums: { ...quorums, mostMessages: countListed(trial.faults) } };
-  }
+  const slow = mix.slow && { ...mix.slow, mostMessages: countListed(trial.faults) };
+  if (mix.parts.length === 0)
+    return { ...mix, from: random.pick([begin, mix.from, random.between(begin, last)]), slow };
   const network = mix.network.filter(() => random.chance(0.75));
   return {
     ...mix,
+    slow: random.chance(0.75) ? slow : undefined,
     // Trimming removes some of these faults.
     most: Math.min(mix.most, Math.ceil(2 * size)),
     from: random.pick([mix.from, late, random.between(begin, last)]),

@@ -34,7 +34,7 @@ import { withWorld } from '../../run/with-world.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
 import { isFailure, ownRun, withEvidence } from './own-run.ts';
 import { outcomeFrom, type SearchOutcome } from '../coverage/outcome.ts';
-import { surveyBroadcasts, type FanOuts } from './broadcasts.ts';
+import { surveyPace, type Pace } from '../slow/pace.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
 import type { StormPlan } from './storm.ts';
 import { withoutExtensionEffects } from '../trials/extension-effects.ts';
@@ -169,7 +169,7 @@ export class SearchSpace {
   /** @internal The names of the SLOs, which a storm does not evaluate. */
   readonly objectives: readonly string[];
   #plan: SystematicPlan | undefined;
-  #fanOuts: FanOuts | undefined;
+  #pace: Pace | undefined;
   readonly #surveyed: (() => Survey) | undefined;
   /** The extension of the runs whose faults may cover the whole workload. */
   private readonly extension: Extension;
@@ -433,13 +433,13 @@ export class SearchSpace {
     const startsEarly = this.subject !== 'recovery' && this.coversWorkload(index);
     const from = startsEarly ? 0 : usualQuietBefore(this.nemesis.topology.end);
     const nemesis = extendedNemesis(this.nemesis, this.extensionAt(index), from);
-    const survey = (peers: ReadonlySet<string>): FanOuts => this.broadcasts(peers);
     return new ScheduleSources(nemesis, {
       seed,
       profile,
       freeze,
       recovery: this.scenario.recovery,
-      survey,
+      // The messages of programs are only bytes, and their drills aim at calls.
+      pace: hasPrograms(this.nemesis.topology) ? undefined : () => this.pace(),
       clockUse: this.#surveyed,
       usesWeb: () => this.nemesis.hasAsyncNodes === true && this.#surveyed?.().usesWeb === true,
       skewsClocks: this.options.skewsClocks,
@@ -447,9 +447,9 @@ export class SearchSpace {
   }
 
   /** @internal */
-  protected broadcasts(peers: ReadonlySet<string>): FanOuts {
+  protected pace(): Pace {
     const { scenario, params } = this;
-    return (this.#fanOuts ??= surveyBroadcasts(screening(scenario), { seed: scenario.seed, params }, peers));
+    return (this.#pace ??= surveyPace(screening(scenario), { seed: scenario.seed, params }));
   }
 
   /** @internal */

@@ -4,21 +4,23 @@ import type { Fault } from '../../faults/core/fault.ts';
 import { schedule, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { faultPointFaults } from '../../faults/nemesis/fault-points.ts';
 import { resolveLimits } from '../../faults/nemesis/limits.ts';
+import { FAIL_WRITE } from '../../faults/nemesis/moves.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import { possibleMoves, Reactor } from '../../faults/nemesis/reactor.ts';
-import type { Setting } from '../../faults/nemesis/targeted-arena.ts';
+import { logUniform, type Setting } from '../../faults/nemesis/targeted-arena.ts';
 import { isWithin, withinBounds } from '../../faults/nemesis/timing-bounds.ts';
 import { admitted, standingSkew } from '../../faults/nemesis/timing.ts';
 import { RandomStream } from '../../random/stream.ts';
 import type { Pilot } from '../../run/pilot.ts';
 import type { NemesisOf } from '../../run/topology-of.ts';
-import { sampleQuorums, type BroadcastSurvey } from './bare-quorums.ts';
+import type { Pace } from '../slow/pace.ts';
+import { sampleSlowMix } from '../slow/slow-mix.ts';
 import { sampleDenseChurn, SHORTEST_FAULT } from './dense-churn.ts';
 import { DrillPilot } from './drill-pilot.ts';
 import { drillAt, timerDrillAt, type Sequence } from './drills.ts';
 import { withProgramFaults } from './program-faults.ts';
 import { freezeOutsideCore } from './quorum-core.ts';
-import { sampleMix } from './storm-mix.ts';
+import { sampleMix, type StormMix } from './storm-mix.ts';
 import { Storm, type StormPlan } from './storm.ts';
 
 /** Receives the faults of a pilot run whenever they change, so that they are known if the run never ends. */
@@ -36,16 +38,35 @@ interface SourceOptions extends Pick<Setting, 'clockUse' | 'usesWeb' | 'skewsClo
   /** Whether a fault may be permanent. */
   readonly freeze: boolean;
   readonly recovery: Micros | false;
-  /** Without it, no storm has bare quorums. */
-  readonly survey?: BroadcastSurvey | undefined;
+  /** Its first call in a search takes a run. Without it, no storm is a slow world. */
+  readonly pace?: (() => Pace) | undefined;
 }
 
 /** The share of reactive schedules that may get permanent faults. It is small, because their bugs tend to need recoveries. */
 const REACTIVE_FREEZES = 0.25;
-/** The number of storms before the first with bare quorums. They find the shallow bugs, and are quicker to shrink. */
-const FIRST_BARE_QUORUMS = 16;
-/** The same for dense churn. */
+/** The number of storms before the first with dense churn. They find the shallow bugs, and are quicker to shrink. */
 const FIRST_DENSE_CHURN = 4;
+/** The share of the slow worlds that have the other faults of a storm too. Async code has more races that need none. */
+const COMBINED = { async: 0.25, actors: 0.6 } as const;
+
+/** The share of the other storms in which only the writes of async nodes fail. */
+const FAILING_WRITES = 0.15;
+
+const CALM: Partial<StormMix> = {
+  parts: [],
+  network: [],
+  background: [],
+  hasFaultPoints: false,
+  skew: 'none',
+  permanentFrom: Infinity,
+};
+
+/** Makes the faults three times as short and as frequent, so that more of them meet a recovery. */
+const tightened = (mix: StormMix): StormMix => ({
+  ...mix,
+  length: Math.ceil(mix.length / 3),
+  gap: Math.ceil(mix.gap / 3),
+});
 
 export class ScheduleSources {
   private readonly nemesis: NemesisOf;
@@ -128,18 +149,44 @@ export class ScheduleSources {
     const mix = sampleMix(this.setting, random);
     const permanent = (fault: Fault): Fault | undefined => this.frozen([fault], random, 0).find(({ stays }) => stays);
     if (mix === undefined) return undefined;
+    const special = k % 2 === 0 ? this.slowWorld(mix) : this.failingWrites(mix);
+    if (special !== undefined) return { setting: this.setting, mix: special, permanent };
     const dense = k >= FIRST_DENSE_CHURN ? sampleDenseChurn(this.setting, mix) : undefined;
-    if (dense !== undefined) {
-      const { limits } = this.setting;
-      const minDuration =
-        this.nemesis.declared.minDuration === undefined
-          ? Math.min(SHORTEST_FAULT, limits.minDuration)
-          : limits.minDuration;
-      return { setting: { ...this.setting, limits: { ...limits, minDuration } }, mix: dense, permanent };
+    const brief = dense ?? (k % 4 === 3 && this.options.pace ? tightened(mix) : undefined);
+    if (brief === undefined) return { setting: this.setting, mix, permanent };
+    const { limits } = this.setting;
+    const minDuration =
+      this.nemesis.declared.minDuration === undefined
+        ? Math.min(SHORTEST_FAULT, limits.minDuration)
+        : limits.minDuration;
+    return { setting: { ...this.setting, limits: { ...limits, minDuration } }, mix: brief, permanent };
+  }
+
+  /** Other storms seldom reach the code that handles an error of storage. */
+  private failingWrites(mix: StormMix): StormMix | undefined {
+    const { setting, options } = this;
+    if (this.nemesis.hasAsyncNodes !== true || !new RandomStream(mix.seed, 'writes').chance(FAILING_WRITES))
+      return undefined;
+    if (!possibleMoves(setting).some(({ family }) => family === 'disk') || !options.pace?.().flushes.size)
+      return undefined;
+    const rules = { share: 0, shareAtRisk: 1, isFixed: false };
+    return { ...mix, ...CALM, parts: ['rules'], moves: [FAIL_WRITE], rules };
+  }
+
+  private slowWorld(mix: StormMix): StormMix | undefined {
+    const { pace } = this.options;
+    const random = new RandomStream(mix.seed, 'slow');
+    // A measurement of one kind of timing needs its own faults, and no other delays.
+    const isPossible = pace !== undefined && mix.most > 0 && this.setting.limits.stressed === undefined;
+    const slow = isPossible ? sampleSlowMix(this.setting, pace, mix.length, random) : undefined;
+    if (slow === undefined) return undefined;
+    // Bare quorums lose so many messages that any further fault stops the protocol.
+    if (slow.styles.includes('bare quorums')) {
+      const scale = logUniform(random, Math.ceil(mix.length / 3), mix.length);
+      return { ...mix, ...CALM, slow: { ...slow, scale } };
     }
-    const { survey } = this.options;
-    const quorums = survey && k >= FIRST_BARE_QUORUMS ? sampleQuorums(this.setting, mix, survey) : undefined;
-    return { setting: this.setting, mix: { ...mix, quorums }, permanent };
+    const isCombined = random.chance(COMBINED[this.nemesis.hasAsyncNodes === true ? 'async' : 'actors']);
+    return isCombined ? { ...mix, slow } : { ...mix, ...CALM, from: this.setting.limits.begin, slow };
   }
 
   /** A pilot can end without a fault: some families, such as zone outages, have no aimed moves, and some systems take no steps. */

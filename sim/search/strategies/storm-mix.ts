@@ -8,7 +8,7 @@ import { possibleMoves } from '../../faults/nemesis/reactor.ts';
 import { weightedIndex } from '../../faults/nemesis/step-kinds.ts';
 import { logUniform, type Setting } from '../../faults/nemesis/targeted-arena.ts';
 import type { RandomStream } from '../../random/stream.ts';
-import type { FanOuts } from './broadcasts.ts';
+import type { SlowMix } from '../slow/slow-mix.ts';
 
 /**
  * - `network`: all links lose, delay or duplicate some messages
@@ -23,15 +23,6 @@ interface NetworkCondition {
   readonly kind: 'loss' | 'reorder' | 'duplicate';
   readonly probability: number;
   readonly delay: Micros;
-}
-
-export interface QuorumMix {
-  /** The longest delay of a late broadcast, or 0 if none is late. */
-  readonly delay: Micros;
-  /** The number of lost and late messages after which the network works again. */
-  readonly mostMessages: number;
-  /** Returns the scenario's broadcasts. The first call of a search takes a run. */
-  readonly fanOuts: () => FanOuts;
 }
 
 export interface StormMix {
@@ -69,8 +60,8 @@ export interface StormMix {
   readonly permanentFrom: Micros;
   /** Whether the storm ends with that fault. A later one could release a system that is stuck. */
   readonly endsWithPermanent: boolean;
-  /** If the scenario broadcasts, bare quorums replace all other faults. */
-  readonly quorums?: QuorumMix | undefined;
+  /** Set in a slow world. */
+  readonly slow?: SlowMix | undefined;
 }
 
 interface Style {

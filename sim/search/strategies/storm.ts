@@ -8,23 +8,24 @@ import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import { duplicate, loss, reorder } from '../../faults/constructors/index.ts';
 import type { Fault } from '../../faults/core/fault.ts';
-import type { LiveFaults } from '../../faults/inject/live-faults.ts';
+import type { LiveFaults, OpenList } from '../../faults/inject/live-faults.ts';
 import { Arena } from '../../faults/nemesis/arena.ts';
 import { backgroundFaults } from '../../faults/nemesis/background.ts';
 import { faultPointFaults } from '../../faults/nemesis/fault-points.ts';
 import { idsOf } from '../../faults/nemesis/generator.ts';
 import { allowsKinds } from '../../faults/nemesis/limits.ts';
-import type { Move } from '../../faults/nemesis/moves.ts';
-import { bootingIn, pickPeer, weightAfter } from '../../faults/nemesis/reactor.ts';
+import { CRASH, type Move } from '../../faults/nemesis/moves.ts';
+import { bootingIn, pickPeer, possibleMoves, weightAfter } from '../../faults/nemesis/reactor.ts';
 import { StepKinds, weightedIndex, type StepKind } from '../../faults/nemesis/step-kinds.ts';
 import { mayEnd, TargetedArena, type Setting, type Situation } from '../../faults/nemesis/targeted-arena.ts';
-import { addAdmitted, changingSkew, standingSkew } from '../../faults/nemesis/timing.ts';
+import { addAdmitted, admitted, changingSkew, standingSkew } from '../../faults/nemesis/timing.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import { RandomStream } from '../../random/stream.ts';
 import type { Pilot } from '../../run/pilot.ts';
 import type { NodeStep } from '../../world/steps.ts';
 import type { World } from '../../world/world.ts';
-import { BareQuorums, quorumsOf } from './bare-quorums.ts';
+import type { SlowMix } from '../slow/slow-mix.ts';
+import { beginSlowWorld, listsMessages } from '../slow/slow-world.ts';
 import type { StormMix } from './storm-mix.ts';
 
 /** Everything that determines a storm, except for the seed of its run. */
@@ -67,7 +68,9 @@ export class Storm implements Pilot {
   private permanentFrom: Micros;
   private readonly hasRules: boolean;
   private readonly isPersistent: boolean;
-  private readonly quorums: BareQuorums | undefined;
+  private watchSlowWorld: ((step: NodeStep) => void) | undefined;
+  /** The number of messages that a slow world has lost or delayed. */
+  private listed = 0;
   private readonly skew: readonly Fault[];
   private world!: World;
 
@@ -79,12 +82,10 @@ export class Storm implements Pilot {
     this.hasRules = plan.mix.parts.includes('rules');
     this.isPersistent = plan.mix.parts.includes('persistent');
     this.permanentFrom = plan.mix.permanentFrom;
-    const quorums = quorumsOf(plan.mix);
-    this.quorums = quorums && new BareQuorums(plan.setting, { ...plan.mix, ...quorums }, this.random);
-    this.hasOpenLists = quorums !== undefined;
     const { setting, mix } = plan;
+    this.hasOpenLists = mix.slow !== undefined && listsMessages(mix.slow);
     const sample = mix.skew === 'changing' ? changingSkew : standingSkew;
-    this.skew = mix.skew === 'none' || quorums !== undefined ? [] : sample(setting, new RandomStream(mix.seed, 'skew'));
+    this.skew = mix.skew === 'none' ? [] : sample(setting, new RandomStream(mix.seed, 'skew'));
     this.most = Math.min(mix.most + this.skew.length, setting.limits.maxFaults ?? Infinity);
   }
 
@@ -93,7 +94,7 @@ export class Storm implements Pilot {
     const { setting, mix } = this.plan;
     this.world = world;
     if (mix.from > this.until) return;
-    if (this.quorums !== undefined) return this.quorums.begin(live, world);
+    if (mix.slow !== undefined) this.slowDown(mix.slow, live);
     // The mix's seed chooses these, so that a second search has the same ones.
     const lasting = new RandomStream(mix.seed, 'lasting');
     this.add(this.skew, live);
@@ -123,11 +124,7 @@ export class Storm implements Pilot {
   }
 
   step(step: NodeStep, live: LiveFaults): void {
-    if (this.quorums !== undefined) {
-      this.quorums.step(step);
-      this.isDone = this.quorums.isDone;
-      return;
-    }
+    this.watchSlowWorld?.(step);
     if (!this.hasRules && !this.isPersistent) return;
     if (this.hasRules || step.node.actor.spec.process === undefined) return this.react(step, live);
     // A retry sends the same call in another kind of step, such as after a new handshake. So the rule waits for one action.
@@ -139,6 +136,42 @@ export class Storm implements Pilot {
     if (step.at < this.plan.mix.from || step.at > this.until) return;
     if (this.hasRules) this.applyRule(step, kind, live);
     else this.applyPersistentRule(step, kind, live);
+  }
+
+  private slowDown(slow: SlowMix, live: LiveFaults): void {
+    const { world, random } = this;
+    const { setting, mix } = this.plan;
+    const { topology, limits, profile } = setting;
+    const length = Math.min(limits.maxDuration, limits.heal - mix.from);
+    const from = random.between(mix.from, limits.heal - length);
+    const mayCrash = possibleMoves(setting).includes(CRASH);
+    this.watchSlowWorld = beginSlowWorld({
+      ...slow,
+      setting,
+      arena: new Arena(topology, limits, profile.unrestricted),
+      world,
+      seed: mix.seed,
+      random,
+      from,
+      until: from + length,
+      add: (fault) => void this.add([fault], live),
+      addList: (fault) => this.addList(fault, slow, live),
+      crashAfter: ({ at: now, node: { index } }) => {
+        const aim = { now, node: topology.nodes[index] as NemesisNode, peer: undefined, hasUnsynced: true };
+        if (mayCrash && now >= from && now <= this.until) this.inject(CRASH, aim, live);
+      },
+    });
+  }
+
+  private addList(fault: Fault, { mostMessages }: SlowMix, live: LiveFaults): OpenList | undefined {
+    const form = live.faults.length < this.most ? admitted(fault, live.faults, this.plan.setting) : undefined;
+    if (form === undefined) return undefined;
+    const list = live.addOpenList({ ...form, id: `F${live.faults.length + 1}` });
+    return (from, to, index) => {
+      const isListed = this.listed < mostMessages && list(from, to, index);
+      if (isListed) this.listed++;
+      return isListed;
+    };
   }
 
   private degradeNetwork(live: LiveFaults): void {
@@ -159,7 +192,7 @@ export class Storm implements Pilot {
       const sending = Math.min(length, limits.heal - at - window);
       if (sending >= limits.minDuration) this.add([reorder({ ...common, for: sending, window })], live);
     }
-    this.isDone ||= parts.length === 1;
+    this.isDone ||= parts.length === 1 && this.watchSlowWorld === undefined;
   }
 
   private applyRule(step: NodeStep, kind: StepKind, live: LiveFaults): void {

@@ -6,6 +6,7 @@ import { mix } from '../../random/mix.ts';
  * - `random` draws each schedule without looking at the run.
  * - `reactive` watches a pilot run and injects faults just after rare steps.
  * - `storm` injects faults for the whole run: a bad network, many short faults, and faults after certain kinds of step.
+ *   Every second one is a slow world, in which messages and writes are late.
  * - `alternate` uses these three in turn. For async nodes and programs, it inserts schedules without faults. Programs
  *   also get drills, which are sequences of faults on their calls. The faults of a timer drill outlast a timer that the
  *   run has shown.
@@ -49,7 +50,8 @@ const FIRST_ACTOR_PHASES: readonly Phase[] = [
   { sources: ['storm', 'storm', 'random', 'reactive'], rounds: 1 },
 ];
 
-const ACTOR_ROUND: readonly Source[] = ['storm', 'storm', 'random', 'storm', 'storm', 'reactive'];
+const STORMS: readonly Source[] = Array<Source>(5).fill('storm');
+const ACTOR_ROUND: readonly Source[] = [...STORMS, 'random', ...STORMS, 'reactive'];
 
 /** Many bugs of async code need only another timing, so schedules without faults come first. */
 const ASYNC_PHASES: readonly Phase[] = [

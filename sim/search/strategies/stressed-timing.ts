@@ -1,5 +1,11 @@
 /** The forms of a scenario in which a search measures how much bad timing it tolerates. */
-import { TIMING_KINDS, TIMING_LIMITS, MILD_TIMING, type TimingKind } from '../../base/timing-kinds.ts';
+import {
+  TIMING_KINDS,
+  TIMING_LIMITS,
+  MILD_TIMING,
+  type TimingBounds,
+  type TimingKind,
+} from '../../base/timing-kinds.ts';
 import { timingBoundsOf, type NemesisLimits } from '../../faults/nemesis/limits.ts';
 import type { Scenario } from '../../run/scenario.ts';
 
@@ -9,7 +15,15 @@ export interface Stress {
   readonly amount: number;
 }
 
-function limitsUnder(own: NemesisLimits, { kind, amount }: Stress): NemesisLimits {
+/** With `assumed`, the search is an ordinary one of a scenario that declares these bounds. */
+export type SearchTiming = Stress | { readonly assumed: TimingBounds };
+
+function limitsUnder(own: NemesisLimits, timing: SearchTiming): NemesisLimits {
+  if ('assumed' in timing) {
+    const bounds = Object.entries(timing.assumed).map(([kind, amount]) => [TIMING_LIMITS[kind as TimingKind], amount]);
+    return { ...own, ...Object.fromEntries(bounds) };
+  }
+  const { kind, amount } = timing;
   const assumed = timingBoundsOf(own);
   const mild = TIMING_KINDS.map((one) => [TIMING_LIMITS[one], Math.min(MILD_TIMING[one], assumed[one] ?? Infinity)]);
   const limits: NemesisLimits = { ...own, ...Object.fromEntries(mild) };
@@ -18,8 +32,8 @@ function limitsUnder(own: NemesisLimits, { kind, amount }: Stress): NemesisLimit
   return { ...(kind === 'drift' ? withoutSkew : limits), [TIMING_LIMITS[kind]]: amount, stressed: kind };
 }
 
-/** Returns the scenario with all timing mild, except for `stress`, which replaces the scenario's own assumption. */
-export const withMildTiming = (scenario: Scenario, stress: Stress): Scenario => ({
+/** Returns the scenario with `timing` in place of its own assumptions. Beside a stress, all timing is mild. */
+export const withTiming = (scenario: Scenario, timing: SearchTiming): Scenario => ({
   ...scenario,
-  nemesis: { ...scenario.nemesis, limits: (built) => limitsUnder(scenario.nemesis.limits(built), stress) },
+  nemesis: { ...scenario.nemesis, limits: (built) => limitsUnder(scenario.nemesis.limits(built), timing) },
 });

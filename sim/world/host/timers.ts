@@ -25,6 +25,7 @@ export function startTimer(host: SimulatedHost, kind: TimerKind, [callback, ...r
     throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
   }
   const delay = kind === 'setImmediate' ? IMMEDIATE : delayOf(rest.shift());
+  if (host.node !== undefined) host.world.steps?.onTimer?.(host.node, delay);
   const context = host.AsyncResource && new host.AsyncResource(kind);
   return new HostTimer(host, kind, delay, function () {
     if (context === undefined) Reflect.apply(callback, this, rest);
