@@ -22,7 +22,7 @@ export const TUTORIALS: Readonly<Record<Template, Tutorial>> = {
   class: {
     answer: 'A class',
     page: 'docs/tutorials/async-class.md',
-    command: 'search cache.orrery.ts --seed 1 --bail --jobs 1',
+    command: 'search cache.orrery.ts --seed 4 --bail --jobs 1',
     failure: 'a stale read in a cache',
   },
   'client-server': {

@@ -24,11 +24,22 @@ const PAYLOADS = new Set(['input', 'output']);
 /** These fields of a step have the data of a request. Its numbers must be restored with their type. */
 const BODIES = new Set(['body', 'form', 'multipart']);
 const AS_NUMBER = ' as a number';
+/** It precedes the text of a request's bytes, which must be restored as bytes. */
+const AS_BYTES = '[as bytes]';
 /** A shorter list of numbers, or one without the code of a letter, may spell a secret by chance. */
 const FEWEST_BYTES = 8;
 const LAST_DIGIT = 0x39;
 
 const isByte = (item: unknown): boolean => typeof item === 'number' && (item & 0xff) === item;
+
+/** Returns the bytes for which a masked text stands, or undefined if it stands for none. */
+export function unmaskedBytes(text: string, unmasked: (mask: string) => string | number): number[] | undefined {
+  if (!text.startsWith(AS_BYTES)) return undefined;
+  const parts = text.slice(AS_BYTES.length).split(/(\[masked [^\]]+\])/);
+  return parts.flatMap((part, i) => [
+    ...(i % 2 === 0 ? Buffer.from(part, 'latin1') : Buffer.from(`${unmasked(part)}`)),
+  ]);
+}
 
 export class Mask {
   readonly #finder = new Finder();
@@ -109,7 +120,8 @@ export class Mask {
           value,
           typeof value === 'string'
             ? this.text(value)
-            : (this.#bytes(value) ?? copyOf(value, key, (item, name) => visit(item, name, suffix))),
+            : (this.#bytes(value, suffix === AS_NUMBER ? AS_BYTES : '') ??
+                copyOf(value, key, (item, name) => visit(item, name, suffix))),
         );
       }
       return known.get(value);
@@ -118,13 +130,13 @@ export class Mask {
   }
 
   /** Returns the masked text of a list of bytes, if it has a secret. Traces store a Buffer as such a list. */
-  #bytes(value: object): string | undefined {
+  #bytes(value: object, prefix: string): string | undefined {
     if (!Array.isArray(value) && !(value instanceof Uint8Array)) return undefined;
     if (value.length < FEWEST_BYTES || !value.every(isByte) || !value.some((byte) => byte > LAST_DIGIT))
       return undefined;
     const text = Buffer.from(value).toString('latin1');
     const masked = this.text(text);
-    return masked === text ? undefined : masked;
+    return masked === text ? undefined : prefix + masked;
   }
 }
 

@@ -8,7 +8,7 @@ import { valueAt } from '../base/collections.ts';
 import { isRecord } from '../base/objects.ts';
 import type { World } from '../world/world.ts';
 import { hostMask } from './host-variables.ts';
-import { Mask } from './mask.ts';
+import { Mask, unmaskedBytes } from './mask.ts';
 import type { Secret } from './values.ts';
 import { RequestSecrets } from './credentials.ts';
 import { Attachment } from '../base/attachment.ts';
@@ -56,7 +56,7 @@ export class Secrets {
     const unmasked = (text: string): string | number =>
       masks.reduce<string | number>((one, mask) => (typeof one === 'string' ? mask.unmasked(one) : one), text);
     const restore = (_key: string, one: unknown): unknown => {
-      if (typeof one === 'string') return unmasked(one);
+      if (typeof one === 'string') return unmaskedBytes(one, unmasked) ?? unmasked(one);
       return isRecord(one)
         ? Object.fromEntries(Object.entries(one).map(([key, value]) => [unmasked(key), value]))
         : one;

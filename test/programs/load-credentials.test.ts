@@ -31,6 +31,7 @@ test.each([
   [{ body: { apiKey: { value: 'rainbow' } } }, 'rainbow'],
   [{ body: { pin: 4821 } }, '4821'],
   [{ body: Buffer.from('{"client_secret":"rainbow"}') }, 'rainbow'],
+  [{ body: Buffer.from('{"name":"Zoë","password":"rainbow"}') }, 'rainbow'],
   [{ body: 'user%5Bname%5D=ann&user%5Bpassword%5D=rainbow' }, 'rainbow'],
   [{ body: { query: 'mutation { login(password: "rainbow") { id } }' } }, 'rainbow'],
   [{ body: '<login><password>rainbow</password></login>' }, 'rainbow'],
