@@ -5,7 +5,7 @@ duration: 10s
 components:
   apps: { type: clients, rate: 6/s, reads: 50%, keys: 5, calls: { api: { timeout: 2s, retries: 1 } } }
   api: { type: server, instances: 2, calls: { store: { timeout: 500ms, retries: 2, update: version } } }
-  store: { type: etcd, instances: 3 }
+  store: { type: etcd, instances: 3, deduplication: yes }
 checks:
   writes: never lost
   updates: never lost
