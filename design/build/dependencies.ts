@@ -1,9 +1,12 @@
 /** Describes which components the work of a design cannot do without, for the review of a search's verdicts. */
 import type { Origins, Tier } from '../../sim/internal.ts';
 import { splitScope } from '../../sim/slo/scoped-target.ts';
+import { valueOf } from '../core/field.ts';
 import type { Component } from '../framework/component-type.ts';
+import { electsByMajority } from '../framework/replication.ts';
 import { consumedBy, Routes, type Hop } from '../framework/routes.ts';
 import { componentName, refsOf, type Topology } from '../framework/site.ts';
+import { SHARDS } from '../framework/standard-fields.ts';
 
 const REQUESTS = ['reads', 'writes'] as const;
 type Requests = (typeof REQUESTS)[number];
@@ -17,6 +20,8 @@ export function originsOf(topology: Topology, scope = ''): Origins {
     name: componentName(component),
     nodes: refsOf(topology, component.name).map(({ id }) => id),
     needs,
+    needsMajority:
+      (component.type.isConsensusGroup === true || electsByMajority(component)) && valueOf(component, SHARDS) === 1,
   });
 
   /** A caller only looks up addresses at a locator, and then calls the nodes behind it. */

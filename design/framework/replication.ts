@@ -178,6 +178,8 @@ const dropsReplicas = (component: Component): boolean =>
   valueOf(component, REPLICAS)?.mode !== 'async' &&
   semiSyncTimeoutOf(component) === undefined;
 
+export const electsByMajority = (component: Component): boolean => valueOf(component, FAILOVER_POLICY) === 'majority';
+
 /** Returns whether a design says who promotes a replica, when, or what the primary does without one. */
 export const asksForFailoverManager = (component: Component): boolean =>
   isSet(component, FAILOVER_POLICY) ||
@@ -191,7 +193,7 @@ export function replicationOptions(component: Component, site: Site, serviceTime
   // A lease must outlast a round trip and two heartbeats.
   const lease = roundTripOf(component, site) + ms(120);
   const electionTimeout = Math.max(lease + LEASE_MARGIN, valueOf(component, FAILOVER));
-  const failover = valueOf(component, FAILOVER_POLICY) === 'majority' ? 'quorum' : 'naive';
+  const failover = electsByMajority(component) ? 'quorum' : 'naive';
   // A design describes a group that is running when the clients start, and before its operator misses a primary.
   const startsAt =
     (hasOperator(component) ? Math.max(lease, DEFAULT_LEASE) + LEASE_MARGIN : electionTimeout) + FIRST_ELECTION;

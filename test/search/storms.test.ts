@@ -74,6 +74,20 @@ describe('a storm', () => {
       expect(all.flat().filter(({ stays }) => stays)).toEqual([]);
   });
 
+  test('later leaves a node in a crash loop, unless the limits forbid that @slow', () => {
+    const hasLoop = (limits) => {
+      const space = spaceOf(peers({ nemesis: { limits } }), { profile: profileNamed('crashes') });
+      const late = Array.from({ length: 200 }, (_, k) => space.trial(100 + k).faults);
+      return late.flat().some(({ kind, stays }) => kind === 'crash-loop' && stays);
+    };
+    expect([{}, { mustHeal: ['crash-loop'] }, { mustHeal: ['crash'] }, { kinds: ['crash'] }].map(hasLoop)).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ]);
+  });
+
   test('evaluates no SLO, also when it is replayed', () => {
     const scenario = peers({ checks: () => [missedSlo, always('all is well', () => true)] });
     expect(searched(scenario, 'mixed', { count: 6, minimiseRuns: 0 })).toMatchObject({ held: 2, violated: 4 });

@@ -202,3 +202,39 @@ describe('in a scenario of async nodes, the links show the tiers', () => {
     expect(verdicts.availability).toBe(expected);
   });
 });
+
+describe('in a store that needs a majority', () => {
+  const storeOf = (fields) =>
+    scenarioFrom(`
+question: Does the store meet its SLO?
+duration: 15s
+components:
+  users: { type: clients, rate: 20/s, calls: { db: { timeout: 300ms } } }
+  db: { ${fields} }
+checks: { availability: 99% }`);
+  const MAJORITY = 'type: kv store, replicas: "2, semi-sync", failover policy: majority';
+  const apart = [partition({ groups: [['db.1'], ['db.2'], ['db.3']], ...WINDOW })];
+
+  test.each([MAJORITY, 'type: raft store, instances: 3'])(
+    'a partition that leaves none is no finding: %s',
+    (fields) => {
+      expect(searched(storeOf(fields), apart)).toEqual({ availability: 'total-outage' });
+    },
+  );
+
+  test.each([
+    ['a partition that leaves one', MAJORITY, [partition({ groups: [['db.1'], ['db.2', 'db.3']], ...WINDOW })]],
+    [
+      'the loss of the zone that has it',
+      `${MAJORITY}, zones: [a, b]`,
+      [zoneOutage({ zone: 'a', mode: 'isolate', ...WINDOW })],
+    ],
+    [
+      'the only link between two nodes',
+      'type: raft store, instances: 2',
+      [partition({ groups: [['db.1'], ['db.2']], ...WINDOW })],
+    ],
+  ])('%s remains a finding', (_, fields, faults) => {
+    expect(searched(storeOf(fields), faults)).toEqual({ availability: 'violated' });
+  });
+});

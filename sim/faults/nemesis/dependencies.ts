@@ -8,6 +8,8 @@ export interface Tier {
   readonly nodes: readonly string[];
   /** A node does its work only if it reaches one tier of each entry. */
   readonly needs: readonly (readonly Tier[])[];
+  /** Whether it works only while a majority of its nodes reach each other. */
+  readonly needsMajority?: boolean;
 }
 
 /** The tiers at which work starts: clients, and the consumers of queues. */

@@ -1,9 +1,10 @@
 /** Generates schedule k of each source, for one profile and one fault window. */
-import type { Micros } from '../../base/time.ts';
+import { ms, type Micros } from '../../base/time.ts';
+import { crashLoop } from '../../faults/constructors/index.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import { schedule, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { faultPointFaults } from '../../faults/nemesis/fault-points.ts';
-import { resolveLimits } from '../../faults/nemesis/limits.ts';
+import { allowsKinds, resolveLimits } from '../../faults/nemesis/limits.ts';
 import { FAIL_WRITE } from '../../faults/nemesis/moves.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import { possibleMoves, Reactor } from '../../faults/nemesis/reactor.ts';
@@ -46,6 +47,9 @@ interface SourceOptions extends Pick<Setting, 'clockUse' | 'usesWeb' | 'skewsClo
 const REACTIVE_FREEZES = 0.25;
 /** The number of storms before the first with dense churn. They find the shallow bugs, and are quicker to shrink. */
 const FIRST_DENSE_CHURN = 4;
+/** The same for a permanent crash loop, and the range of its period. */
+const FIRST_CRASH_LOOP = 100;
+const CRASH_LOOP_MS = [300, 2_000] as const;
 /** The share of the slow worlds that have the other faults of a storm too. Async code has more races that need none. */
 const COMBINED = { async: 0.25, actors: 0.6 } as const;
 
@@ -147,7 +151,12 @@ export class ScheduleSources {
   stormPlan(k: number): StormPlan | undefined {
     const random = this.stream('storm', k);
     const mix = sampleMix(this.setting, random);
-    const permanent = (fault: Fault): Fault | undefined => this.frozen([fault], random, 0).find(({ stays }) => stays);
+    const staying = (fault: Fault): Fault | undefined => this.frozen([fault], random, 0).find(({ stays }) => stays);
+    const permanent = (fault: Fault): Fault | undefined => {
+      const lasting = staying(fault);
+      const loop = lasting && k >= FIRST_CRASH_LOOP ? this.crashLoopFor(fault, random) : undefined;
+      return (loop && staying(loop)) ?? lasting;
+    };
     if (mix === undefined) return undefined;
     const special = k % 2 === 0 ? this.slowWorld(mix) : this.failingWrites(mix);
     if (special !== undefined) return { setting: this.setting, mix: special, permanent };
@@ -160,6 +169,14 @@ export class ScheduleSources {
         ? Math.min(SHORTEST_FAULT, limits.minDuration)
         : limits.minDuration;
     return { setting: { ...this.setting, limits: { ...limits, minDuration } }, mix: brief, permanent };
+  }
+
+  /** Turns half of the crashes into loops. A node that keeps coming back can stall the others, where one that stays down cannot. */
+  private crashLoopFor(fault: Fault, random: RandomStream): Fault | undefined {
+    if (fault.kind !== 'crash' || random.chance(0.5)) return undefined;
+    const every = ms(logUniform(random, ...CRASH_LOOP_MS));
+    const loop = crashLoop({ node: fault.node, at: fault.at, for: every, every, down: every / 4 });
+    return allowsKinds(this.setting.limits, [loop]) ? loop : undefined;
   }
 
   /** Other storms seldom reach the code that handles an error of storage. */

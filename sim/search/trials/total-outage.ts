@@ -2,6 +2,7 @@
  * No system meets an SLO while the network cuts its clients off from every entry point, or their callers from every instance of a
  * required tier. A miss counts as not evaluated if the same run meets the SLO without such faults, and the system recovers.
  *
+ * The same applies while the network leaves no majority in a required tier that needs one.
  * A link that is too lossy or too slow to be of use counts as cut.
  * Redundancy would help against the loss of a zone or of a tier's only instance, so those remain findings.
  */
@@ -76,6 +77,8 @@ class Paths {
   private readonly miss: Verdict;
   /** The nodes that are the only instance of a required tier. */
   private readonly singles: ReadonlySet<string>;
+  /** The required tiers that need a majority, and have one without any single node. */
+  private readonly quorums: readonly Tier[];
 
   constructor(origin: Tier, layout: Layout, miss: Verdict) {
     this.origin = origin;
@@ -83,6 +86,8 @@ class Paths {
     this.layout = layout;
     const choices = tiersFrom([origin]).flatMap(({ needs }) => needs.map((one) => one.flatMap(({ nodes }) => nodes)));
     this.singles = new Set(choices.flatMap((ids) => (ids.length === 1 ? ids : [])).filter((id) => !this.isSpared(id)));
+    const required = tiersFrom([origin]).flatMap(({ needs }) => needs.flatMap((one) => (one.length === 1 ? one : [])));
+    this.quorums = required.filter(({ needsMajority, nodes }) => needsMajority === true && nodes.length > 2);
   }
 
   /** Returns each fault whose start leaves no path, with the reason. */
@@ -144,9 +149,16 @@ class Paths {
       return own.set(id, missing.find(Boolean)).get(id);
     };
     const [missing, ...others] = origin.nodes.map((id) => missingAt(origin, id));
-    if (missing === undefined || others.includes(undefined)) return undefined;
+    if (missing === undefined || others.includes(undefined)) return this.lostMajority(cuts);
     const names = [...new Set(missing.map(({ name }) => name))].join(' or ');
     return `every path from ${origin.name} to ${names} is ${faults.some(isDegradation) ? 'cut, too lossy or too slow' : 'cut'}`;
+  }
+
+  private lostMajority(cuts: readonly IsCut[]): string | undefined {
+    const isInMinority = (id: string, _: number, all: readonly string[]): boolean =>
+      2 * all.filter((other) => other === id || !cuts.some((isCut) => isCut(id, other))).length <= all.length;
+    const lost = this.quorums.find(({ nodes }) => nodes.every(isInMinority));
+    return lost && `no node of ${lost.name} reaches a majority`;
   }
 }
 
