@@ -130,8 +130,7 @@ export function breakConnections(world: World, applies: (from: Node, to: Node) =
   for (const node of world.nodes)
     connections += node.eventLoop?.resetConnections((peer) => isAffected(node, peer)) ?? 0;
   for (const handle of travelling) loseInFlight(world, handle);
-  for (const link of [...network.links]) {
-    if (!isAffected(link.from, link.to) || link.law.transport !== 'stream') continue;
+  for (const link of network.linksWhere(({ from, to, law }) => isAffected(from, to) && law.transport === 'stream')) {
     for (const envelope of [...link.takeHeld(), ...network.takeBacklog(link), ...link.takeRetransmitting()])
       network.drop(link, envelope, 'reset');
     // The next message opens a new connection, and does not queue behind the old one.

@@ -524,7 +524,13 @@ export class Network {
     this.conditions = this.conditions.filter((c) => c !== condition);
     this.conditionsChanged();
     if (condition.disturbance.kind === 'drop' || condition.disturbance.kind === 'hold') this.cutting--;
-    if (condition.disturbance.kind === 'hold') for (const link of this.links) this.release(link);
+    if (condition.disturbance.kind !== 'hold') return;
+    for (const link of this.linksWhere(({ held }) => held.length > 0)) this.release(link);
+  }
+
+  /** Returns links in the order of their nodes. The order of their creation depends on what observes the run. */
+  linksWhere(matches: (link: Link) => boolean): Link[] {
+    return this.links.filter(matches).sort((a, b) => a.from.index - b.from.index || a.to.index - b.to.index);
   }
 
   /** Delivers a held message that had already arrived. It gets no further latency, loss or duplication. */
@@ -539,7 +545,6 @@ export class Network {
   }
 
   private release(link: Link): void {
-    if (link.held.length === 0) return;
     link.refresh(this.version, this.conditions);
     if (link.holds.length > 0) return;
     // Restore send order: messages in flight when the clog started were held later than those sent into it.

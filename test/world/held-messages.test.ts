@@ -56,3 +56,26 @@ test('a segment that is retransmitted just as a clog ends stays ahead of the hel
   const clog = ['hold', 9, 3];
   expect(received(4, [partition, clog])).toEqual(SENT);
 });
+
+test('the end of a clog releases messages in an order that looking at a link does not change', () => {
+  function arrivals(lookedAt) {
+    const world = new World({ seed: 'test' });
+    world.links({ latency: constant(TICK) });
+    const order = [];
+    const sink = { role: 'sink', init: () => ({}), on: { put: (_state, _body, ctx) => void order.push(ctx.self.id) } };
+    const sinks = ['a', 'b', 'c'].map((id) => world.node(id, { actor: sink }));
+    const broadcast = runner(function* (ctx) {
+      yield* ctx.sleep(1);
+      for (const one of sinks) ctx.send(one, 'put', {});
+    });
+    world.node('from', { actor: broadcast });
+    for (const id of lookedAt) world.network.link(world.named('from'), world.named(id));
+    const clog = { name: 'clog', disturbance: { kind: 'hold' }, effect: { count: 0 }, applies: () => true };
+    world.at(TICK / 2, { fire: () => world.network.impose(clog) });
+    world.at(2 * TICK, { fire: () => world.network.lift(clog) });
+    drive(world, s(1));
+    return order;
+  }
+  expect(arrivals([])).toHaveLength(3);
+  expect(arrivals(['c', 'b'])).toEqual(arrivals([]));
+});
