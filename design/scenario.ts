@@ -5,15 +5,14 @@ import { ConfigError, defineScenario, holds, violates, type Scenario } from '../
 import { buildAudits } from './audits/index.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { originsOf } from './build/dependencies.ts';
-import { fastFailoverOf } from './build/fast-failover.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
 import { buildLagMeters } from './build/lag-meters.ts';
 import { buildLedger } from './build/ledger.ts';
 import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
-import { assumptionNotes } from './audits/optimism.ts';
 import { standbyMarks } from './build/standby.ts';
 import { steadyStateOf, untilParamsOf } from './build/steady-state.ts';
+import { defaultsAudit, fastFailoverOf } from './build/timers.ts';
 import type { Design, Values } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
 import type { Site } from './framework/site.ts';
@@ -62,9 +61,9 @@ export function scenarioOf(design: Design, custom: Readonly<Record<string, Custo
       ...buildAudits(effective, site, ledger),
       ...buildLagMeters(site),
       standbyMarks(site),
+      defaultsAudit(effective),
     ],
     warnings: warningsOf(design),
-    assumptions: (given) => assumptionNotes(withParams(design, given)),
     expect(given) {
       const { checks, also } = expectedViolations(design, given);
       return checks.length + also.length === 0 ? holds() : violates(checks, { also });

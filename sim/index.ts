@@ -156,7 +156,6 @@ export { nemesisOf, topologyOf, type NemesisOf } from './run/topology-of.ts';
 export type { RunComponent } from './run/components.ts';
 export type { NodeComponent } from './world/node-component.ts';
 export type { Audit, AuditFindings, LedgerRow, Staleness, Stall, WorkProgress } from './run/audit.ts';
-export type { Rerun } from './check/core/verdict.ts';
 export { RESULT_SCHEMA_VERSION, type FaultOutcome, type NetworkTotals, type RunResult } from './run/result.ts';
 export { parseRepro, replay, type Replay, type ReplayOutcome } from './run/replay.ts';
 export { reproOf, replayOptionsOf, type Repro, type ReproSource } from './run/repro.ts';

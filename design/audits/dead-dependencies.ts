@@ -2,7 +2,7 @@
 import { onePerSubject, warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import { failsMoreOften } from '../../sim/check/core/service-level.ts';
 import { type Micros, type RunView } from '../../sim/index.ts';
-import { recoveryLimitOf } from '../build/disturbances.ts';
+import { recoveryLimitOf } from '../language/recovery-target.ts';
 import type { CallDesign, Design } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
 import { FOREVER } from '../core/special-values.ts';
@@ -12,7 +12,7 @@ import { fallbackCallee } from '../framework/resolved-calls.ts';
 import { Routes } from '../framework/routes.ts';
 import { componentName, refsOf, type Topology } from '../framework/site.ts';
 import type { Finder } from './finder.ts';
-import { BACKOFF, CALL_CACHE, CALL_TIMEOUT, isOptionalCall, RETRIES } from '../framework/calls.ts';
+import { longestBackoffOf, CALL_CACHE, CALL_TIMEOUT, isOptionalCall, RETRIES } from '../framework/calls.ts';
 
 /** The means by which a request succeeds although its call has failed. */
 interface Mask {
@@ -41,7 +41,7 @@ function maskOf(caller: Component, call: CallDesign, { components }: Topology): 
 /** Returns the time for which an earlier call can still fail after a later one has succeeded. */
 function longestCall(call: CallDesign): Micros {
   const timeout = valueOf(call, CALL_TIMEOUT);
-  return (1 + valueOf(call, RETRIES)) * ((timeout < FOREVER ? timeout : 0) + (valueOf(call, BACKOFF) ?? 0));
+  return (1 + valueOf(call, RETRIES)) * ((timeout < FOREVER ? timeout : 0) + longestBackoffOf(call));
 }
 
 /**
@@ -120,7 +120,8 @@ function warningOf(
 }
 
 export function deadDependencies(design: Design, topology: Topology, view: RunView): Finder {
-  const from = view.firstFaultAt === undefined ? 0 : (view.recoveryFrom ?? 0) + (recoveryLimitOf(design) ?? 0);
+  const from =
+    view.firstFaultAt === undefined ? 0 : (view.recoveryFrom ?? 0) + (recoveryLimitOf(design, 'within') ?? 0);
   const watched = [...topology.components.values()].flatMap((caller) =>
     caller.calls.flatMap((call) => {
       const mask = maskOf(caller, call, topology);

@@ -38,7 +38,7 @@ function watch(queue: Component, topology: Topology, view: RunView): () => reado
     );
   const repeated = (): Warning =>
     diagnostic(
-      'optimistic-default',
+      'product-limit',
       name,
       `${name} ignored a request that was repeated after more than 5 minutes ${timesText(lateRepeats)}, and SQS would deliver it again; retry sooner, or set \`deduplication: no\` and deduplicate in the consumer`,
       { cause: 'deduplication-interval' },

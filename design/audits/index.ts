@@ -9,7 +9,6 @@ import { fifoLimits } from './fifo-limits.ts';
 import { killedInstances, stuckReleases } from './instances.ts';
 import { lateCompletions } from './late-completions.ts';
 import { mergedMessages } from './merged-messages.ts';
-import { optimismAudit } from './optimism.ts';
 import { overloads } from './overloads.ts';
 import { overwrites } from './overwrites.ts';
 import { stalenessMeter } from './staleness.ts';
@@ -51,5 +50,5 @@ export function buildAudits(design: Design, topology: Topology, ledger: RequestL
     ),
     lasting(view, overloads(topology, view), fifoLimits(topology, view), stuckReleases(topology, view)),
   ]);
-  return [{ ...ofWork, followsWork: true }, ofHealth, optimismAudit(design, topology), stalenessMeter(topology)];
+  return [{ ...ofWork, followsWork: true }, ofHealth, stalenessMeter(topology)];
 }

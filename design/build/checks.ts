@@ -42,6 +42,7 @@ import {
   METRICS,
 } from '../language/check-types.ts';
 import { isAsWritten, withParams } from '../language/overrides.ts';
+import { limitsIn, RECOVERY } from '../language/recovery-target.ts';
 import { subscriptionOf } from '../language/slo-checks.ts';
 import type { RequestLedger } from '../ledger/request-ledger.ts';
 import { disturbancesOf, reductionTimes } from './disturbances.ts';
@@ -207,6 +208,13 @@ function metricsCheck(scope: string, limits: readonly Objective[], { use }: Topo
     : use({ forEachScope }).forEachScope(Object.fromEntries(checks));
 }
 
+/** An accepted outage is no check of its own. */
+const deadlinesIn = (value: unknown): ReturnType<typeof targetsOf> =>
+  targetsOf(value).flatMap(([scope, target]) => {
+    const { within } = limitsIn(target);
+    return within === undefined ? [] : [[scope, within] as const];
+  });
+
 export function buildChecks({ checks, run }: Design, topology: Topology, ledger: RequestLedger): readonly Check[] {
   const disturbances = disturbancesOf(topology, run);
   const subsystems = subsystemsOf(topology);
@@ -215,7 +223,7 @@ export function buildChecks({ checks, run }: Design, topology: Topology, ledger:
   const routes = new Routes(topology.components);
   const context = { ...topology, routes, ledger, disturbances, reductions, expectsRejections, subsystems };
   return checks.flatMap(({ name, value }) => {
-    const targets = targetsOf(value);
+    const targets = name === RECOVERY ? deadlinesIn(value) : targetsOf(value);
     if (name === METRICS.key)
       return targets.map(([scope, limits]) =>
         declared(metricsCheck(scope, limits as Objective[], context), METRICS.name, scope),

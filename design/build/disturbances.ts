@@ -1,9 +1,8 @@
 /** Lists the events of a design, other than faults, from which the `recovery` check requires goodput to recover. */
 import type { Micros, PlannedDisturbance } from '../../sim/index.ts';
-import { targetsOf } from '../../sim/slo/scoped-target.ts';
 import { RATE } from '../components/rate-limiter.ts';
 import { RELEASE } from '../components/release.ts';
-import type { ActionDesign, Design } from '../core/design.ts';
+import type { ActionDesign } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import type { RateLimit } from '../core/value-types.ts';
 import {
@@ -77,9 +76,3 @@ export const disturbancesOf = (topology: Topology, end: Micros): readonly Timed[
   [...topology.components.values()]
     .flatMap((one) => [...(one.type.disturbances?.(one) ?? []), ...rolloutOf(one, topology), ...actionsOf(one)])
     .filter(({ at }) => at < end);
-
-/** Returns the longest time that a `recovery` check allows, or undefined without one. */
-export function recoveryLimitOf({ checks }: Design): Micros | undefined {
-  const targets = checks.flatMap(({ name, value }) => (name === 'recovery' ? targetsOf(value) : []));
-  return targets.length === 0 ? undefined : Math.max(...targets.map(([, within]) => within as Micros));
-}

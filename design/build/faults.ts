@@ -9,13 +9,13 @@ import {
 } from '../../sim/index.ts';
 import type { Design, FaultDesign, Values } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
-import { isDisabled } from '../core/special-values.ts';
+import { FOREVER, isDisabled } from '../core/special-values.ts';
 import { hostOf } from '../framework/hosting.ts';
 import { defined, type Topology } from '../framework/site.ts';
 import { isAboutClients } from '../language/check-types.ts';
 import { STEP_TARGETS } from '../language/fault-step.ts';
 import { FAULT_TYPES, faultTypeOf } from '../language/fault-types.ts';
-import { EVERY_KIND, MUST_HEAL, SPARE, TIMING_FIELDS } from '../language/search-limits.ts';
+import { EVERY_KIND, MUST_HEAL, SLO_FAILURES, SPARE, TIMING_FIELDS } from '../language/search-limits.ts';
 import { expandComponents, machinesAt, nodesAt } from '../language/topology.ts';
 import { locatedError } from './located-error.ts';
 
@@ -129,10 +129,12 @@ export const healsAlways = (): boolean => true;
 export function faultLimits(design: Design): NemesisLimits {
   const given = { values: design.limits ?? {} };
   const spared = valueOf(given, SPARE)?.flatMap((name) => machinesAt(name, expandComponents(design)));
+  const maxSloFailures = valueOf(given, SLO_FAILURES);
   const healing = valueOf(given, MUST_HEAL);
   const kinds = FAULT_TYPES.filter(({ key }) => healing?.includes(key)).map(({ kind }) => kind as FaultKind);
   return {
     ...clientLimits(design),
+    ...(maxSloFailures < FOREVER && { maxSloFailures }),
     ...defined(Object.fromEntries(Object.entries(TIMING_FIELDS).map(([name, one]) => [name, valueOf(given, one)]))),
     ...(spared && { spare: [...new Set(spared)] }),
     ...(healing && { mustHeal: healing.includes(EVERY_KIND.key) ? [healsAlways] : kinds }),

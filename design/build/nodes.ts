@@ -6,10 +6,10 @@ import { isSet, valueOf, type Field } from '../core/field.ts';
 import { ASYNC } from '../framework/call-fields.ts';
 import { CALL_CACHE, CONNECTIONS, downstreamCalls } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
-import type { CustomComponent } from '../framework/custom-component.ts';
+import type { CustomComponent, CustomComponentContext } from '../framework/custom-component.ts';
 import { hostOf } from '../framework/hosting.ts';
 import { locationOf, upperBoundOf } from '../framework/placement.ts';
-import { hasOperator, operatorName, operatorNode } from '../framework/replication.ts';
+import { hasOperator, isReplicaGroup, operatorName, operatorNode } from '../framework/replication.ts';
 import { consumedBy } from '../framework/routes.ts';
 import {
   asNode,
@@ -93,14 +93,7 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
     const options =
       buildCustom === undefined
         ? build(site, i)
-        : asNode(
-            buildCustom({
-              self,
-              nodes,
-              calls: downstreamCalls(component.calls, site),
-              options: component.values[WITH.key],
-            }),
-          );
+        : customNode(component, buildCustom, { self, nodes, calls: downstreamCalls(component.calls, site) });
     world.node(self as NodeRef<never>, {
       ...options,
       component: { ...declared, isBuiltIn: buildCustom === undefined },
@@ -116,12 +109,25 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
   });
 }
 
+function customNode(
+  { is, values }: Component,
+  build: CustomComponent,
+  context: Omit<CustomComponentContext, 'options'>,
+): AnyNodeOptions {
+  const node: unknown = build({ ...context, options: values[WITH.key] });
+  const isAsync = typeof node === 'function' || node instanceof Promise;
+  if (!isAsync) return asNode(node as ReturnType<CustomComponent>);
+  const expected =
+    'node options with an actor, such as `{ actor: kvStore() }`, because a design runs only actors. To test async code, write a TypeScript scenario with `asyncNodes`; `orrery convert` turns this design into one';
+  throw new ConfigError(`uses.${is}`, 'an async function', expected);
+}
+
 /** Describes a component for the result. Only the name of a companion, such as `orders.brokers`, contains a dot. */
 function declarationOf(component: Component, { components }: Site): NodeComponent {
   const { type } = component;
   const name = componentName(component);
   const [owner = name, companion] = name.split('.');
-  if (companion !== undefined) return { name, type: companion, owner };
+  if (companion !== undefined) return { name, type: companion, owner, hasPrimary: true };
   const endpoints = (type.endpoints?.(component) ?? type.clients?.endpoints(component) ?? []).filter(
     (one) => one !== '',
   );
@@ -132,6 +138,8 @@ function declarationOf(component: Component, { components }: Site): NodeComponen
   const waitsFor = [...new Set(awaited.map(componentName))];
   const optional = defined({
     consumes: consumedBy(component),
+    isManaged: type.isManaged?.(component) || undefined,
+    hasPrimary: isReplicaGroup(component) || undefined,
     endpoints: endpoints.length === 0 ? undefined : endpoints,
   });
   return { name, type: type.name, waitsFor, ...optional };

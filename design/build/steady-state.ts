@@ -16,7 +16,8 @@ import { DRAIN, STARTUP_TIME } from '../framework/lifecycle-fields.ts';
 import { defined, refOf, WARM_UP, type Topology } from '../framework/site.ts';
 import { INSTANCES } from '../framework/standard-fields.ts';
 import { formatParam } from '../language/field-address.ts';
-import { disturbancesOf, recoveryLimitOf } from './disturbances.ts';
+import { recoveryLimitOf } from '../language/recovery-target.ts';
+import { disturbancesOf } from './disturbances.ts';
 
 /** The time that an instance takes to start by default, which also covers the pauses of a rollout. */
 const REPLACEMENT = s(1);
@@ -66,7 +67,7 @@ export function untilParamsOf({ run }: Design, { components }: Topology): readon
 
 export function steadyStateOf(design: Design, topology: Topology): SteadyStateOptions {
   const { run, faults } = design;
-  const within = recoveryLimitOf(design);
+  const within = recoveryLimitOf(design, 'within');
   const all = [...topology.components.values()];
   const clients = all.filter(({ type }) => type.clients !== undefined);
   const stops = clients.map((one) => one.type.clients?.stopsAt(one, run) as Micros);
@@ -101,6 +102,7 @@ export function steadyStateOf(design: Design, topology: Topology): SteadyStateOp
     ...defined({
       recovery:
         within === undefined ? undefined : { within, ...nonEmpty({ disturbances: disturbancesOf(topology, run) }) },
+      maxOutage: recoveryLimitOf(design, 'outage'),
       ramps: steps.some(isLateRamp) || undefined,
       window: windows.length === 0 ? undefined : Math.max(...windows),
       cycle: cycles.length === 0 ? undefined : Math.max(...cycles),

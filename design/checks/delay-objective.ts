@@ -19,6 +19,7 @@ import {
   type WindowOption,
 } from '../../sim/check/core/slo-windows.ts';
 import { SloBreach } from '../../sim/check/core/slo-breach.ts';
+import { withOutage } from '../../sim/check/core/slo-outage.ts';
 import { SloCourse } from '../../sim/check/core/slo-course.ts';
 
 /** The options that every SLO on a waiting time has. */
@@ -204,11 +205,11 @@ export class DelayObjective {
       };
       return (evidence && view.steadyState?.judge(held, evidence)) ?? held;
     }
-    const { misses, at } = (delays.windows ?? delays.breach).onset({
-      share: 1 - this.share,
-      faults: delays.view.faults,
-    });
+    const counted = delays.windows ?? delays.breach;
+    const { misses, at } = counted.onset({ share: 1 - this.share, faults: delays.view.faults });
     const witness = { sentence: message, at: Math.min(at, ...misses.map((miss) => miss.at)), operations: [], nodes };
-    return { ...base, status: 'violated', message, measured, witness };
+    const missed: Verdict = { ...base, status: 'violated', message, measured, witness };
+    // Work that was dropped is no outage that ends.
+    return delays.lost > 0 ? missed : withOutage(missed, counted, 1 - this.share, delays.view);
   }
 }

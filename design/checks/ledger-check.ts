@@ -1,4 +1,5 @@
 /** The checks `writes`, `messages`, `effects` and `payments` of a YAML design. Each reads one account of the ledger. */
+import { sum } from '../../sim/base/collections.ts';
 import { undecided } from '../../sim/base/diagnostics/undecided.ts';
 import {
   checkOptions,
@@ -70,7 +71,8 @@ export function ledgerCheck(options: LedgerCheckOptions): Check {
           // Reports show the operations of a witness.
           reading.needHistory();
           const plot = view.wantsPlots === true && { plot: ledgerPlot(account, balance, witness) };
-          return { check: name, kind: 'history', status: 'violated', message: witness.sentence, witness, ...plot };
+          const message = witness.sentence + (witness.facts?.['kind'] === 'twice' ? '' : lostBeyondLedger(balance));
+          return { check: name, kind: 'history', status: 'violated', message, witness, ...plot };
         },
       };
     },
@@ -99,6 +101,13 @@ function summaryOf(account: Account, balance: Balance): string {
 function beyondLedger(balance: Balance): string {
   const count = balance.where(({ isPromised, client }) => !isPromised && client !== undefined).acknowledged;
   return count === 0 || count === balance.acknowledged ? '' : ` (${count} of them for requests that did not succeed)`;
+}
+
+function lostBeyondLedger(balance: Balance): string {
+  const lostIn = (part: Balance): number => sum(part.losses.map(({ count }) => count));
+  const count = lostIn(balance.where(({ isPromised, client }) => !isPromised && client !== undefined));
+  if (count === 0 || count === lostIn(balance)) return '';
+  return `. The ledger leaves out ${count} of the lost ones, because their users had no successful response`;
 }
 
 function verdictWithoutLoss(check: string, account: Account, balance: Balance): Verdict {

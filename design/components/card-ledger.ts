@@ -7,9 +7,8 @@ import { timeoutField } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { effectHolding } from '../framework/holdings.ts';
 import { asNode, refOf } from '../framework/site.ts';
-import { clientTimeout } from '../framework/default-timeouts.ts';
 
-const TIMEOUT = timeoutField('The maximum time to wait for each request to the provider.', '200ms');
+const TIMEOUT = timeoutField('The maximum time to wait for each request to the provider.');
 
 export const CARD_LEDGER: ComponentType = {
   ...term('card ledger'),
@@ -18,11 +17,6 @@ export const CARD_LEDGER: ComponentType = {
   calls: { count: 'exactly one', only: ['card provider'], options: [] },
   hasEffects: true,
   holding: effectHolding,
-  defaultTimeout: ({ calls }) =>
-    clientTimeout(
-      TIMEOUT,
-      calls.map(({ to }) => to),
-    ),
   build: (component, site) =>
     asNode({
       actor: site.use({ cardMerchant }).cardMerchant({

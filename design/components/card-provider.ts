@@ -31,6 +31,7 @@ export const CARD_PROVIDER: ComponentType = {
       ? undefined
       : 'a card provider can be called only by one card ledger; call that ledger',
   ignoresClocks: ['wall'],
+  isManaged: () => true,
   build(component, site) {
     const ledger = ledgerOf(component, site);
     return asNode({

@@ -22,15 +22,7 @@ import { term } from '../core/terms.ts';
 import { count, distribution, period } from '../core/value-types.ts';
 import { hasExpectedRejections } from '../framework/expected-rejections.ts';
 import { hashesUsers } from '../framework/backend-choice.ts';
-import {
-  CALL_CACHE,
-  CALL_TIMEOUT,
-  CLIENT_CALL_OPTIONS,
-  clientCallOptions,
-  onlyCall,
-  RETRIES,
-  routingTo,
-} from '../framework/calls.ts';
+import { CALL_CACHE, CLIENT_CALL_OPTIONS, clientCallOptions, onlyCall, routingTo } from '../framework/calls.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
 import { rateOption, requestCounter } from '../framework/load-profile.ts';
 import { priorityWarnings } from '../framework/priorities.ts';
@@ -41,6 +33,7 @@ import {
   requestedEndpoints,
   requestMixOptions,
 } from '../framework/request-fields.ts';
+import { PRIMARY_AFTER_WRITE } from '../framework/replication.ts';
 import { asNode, refsOf, WARM_UP, type Site } from '../framework/site.ts';
 import { SERVICE_TIME } from '../framework/standard-fields.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
@@ -121,8 +114,6 @@ export const CLIENTS: ComponentType = {
       'clients start at 1s, so they would send nothing; use a later time',
     ),
   ],
-  // Without a retry, the timeout is only the patience of the users.
-  callTimeout: (_clients, _callee, call) => (valueOf(call, RETRIES) > 0 ? CALL_TIMEOUT.fallback : undefined),
   build(component, site) {
     const use = site.use({ client, requestMix });
     const call = onlyCall(component);
@@ -134,6 +125,9 @@ export const CLIENTS: ComponentType = {
         ...use.requestMix({
           ...requestMixOptions(component, site),
           ...(namesUsers && { users: 'workload' }),
+          ...([...site.components.values()].some((one) => isSet(one, PRIMARY_AFTER_WRITE)) && {
+            remembersWrites: true,
+          }),
           ...(hasExpectedRejections(site) && { marksDeclinedReads: true }),
         }),
         target: callee.type.locator?.<ComponentProtocol>(callee, site) ?? refsOf<ComponentProtocol>(site, call.to),

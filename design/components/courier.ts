@@ -25,6 +25,7 @@ export const COURIER: ComponentType = {
     ),
   checks: { effects: IN_LEDGER },
   ignoresClocks: ['monotonic'],
+  isManaged: () => true,
   build: (component, site) =>
     asNode({
       ...cpuOf(component),

@@ -12,7 +12,7 @@ import {
   weightedRouting,
 } from '../../models/dns/routing-policies.ts';
 import type { Design } from '../core/design.ts';
-import { field, givenValue, isSet, valueOf } from '../core/field.ts';
+import { field, isSet, valueOf } from '../core/field.ts';
 import { upTo, TICKS } from '../core/limits.ts';
 import { either, record, valueAs, yesForDefaults } from '../core/record-types.ts';
 import { shares } from '../core/shares.ts';
@@ -38,7 +38,10 @@ import { pathTo, pathToCall, problemIf, type Inconsistency, type Validation } fr
 
 const CHECKERS = 3;
 
-const NAME_SERVERS = instancesField('The number of name servers. Resolvers query all of them.', { max: 13 });
+const NAME_SERVERS = instancesField(
+  'The number of name servers. Resolvers query all of them. Without it, the DNS is a managed service, which never crashes.',
+  { max: 13 },
+);
 const POLICY = field(
   'policy',
   oneOf(
@@ -123,7 +126,7 @@ const QUERY_TIMEOUT = field(
   'query timeout',
   period,
   'The maximum time for which a resolver waits for the name servers. The request then fails, or uses a stale answer.',
-  { default: '1s' },
+  { default: '5s', source: 'resolv.conf: timeout' },
 );
 
 const QUIET = field('after', duration, 'The time for which it must stay healthy first.', { default: '0' });
@@ -186,7 +189,7 @@ export const DNS: ComponentType = {
       ...defined({
         region: site.location?.region,
         staleFor: valueOf(dns, SERVE_STALE) || undefined,
-        timeout: givenValue(dns, QUERY_TIMEOUT),
+        timeout: valueOf(dns, QUERY_TIMEOUT),
       }),
       ...(ignoring && {
         minTtl: valueOf({ values: ignoring }, IGNORED_FOR),
@@ -194,6 +197,7 @@ export const DNS: ComponentType = {
       }),
     });
   },
+  isManaged: (dns) => !isSet(dns, NAME_SERVERS),
   build: buildNameServer,
 };
 

@@ -1,6 +1,6 @@
 /** The `event handler` component. */
 import { reactor } from '../../models/event-sourcing/reactor.ts';
-import { field, givenValue, valueOf } from '../core/field.ts';
+import { field, valueOf } from '../core/field.ts';
 import { ABSENT } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { anyText, oneOf } from '../core/value-types.ts';
@@ -93,7 +93,7 @@ export const EVENT_HANDLER: ComponentType = {
         reactions: { [valueOf(component, EVENT_TYPE)]: reaction },
         checkpoint: valueOf(component, CHECKPOINT),
         concurrency: valueOf(component, CONCURRENCY),
-        ...defined({ timeout: givenValue(component, SOURCE_TIMEOUT) }),
+        timeout: valueOf(component, SOURCE_TIMEOUT),
       }),
     });
   },

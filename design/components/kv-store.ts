@@ -26,7 +26,13 @@ import {
 } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
-import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
+import {
+  REPLICAS,
+  REPLICATION,
+  replicationOptions,
+  replicationProblems,
+  replicationTimers,
+} from '../framework/replication.ts';
 import { retryHandlingOf, STORE_DEDUPLICATION, withDeduplication } from '../framework/deduplication.ts';
 import { asNode, defined, type Site, type Topology } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
@@ -97,6 +103,7 @@ export const KV_STORE: ComponentType = {
   storesValues: true,
   isolatesUpdates: () => false,
   actions: [failOver],
+  failoverTimers: replicationTimers,
   holding,
   checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), locks, ...REPLICA_CHECKS },
   validate: (component, design) => [

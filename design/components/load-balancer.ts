@@ -6,7 +6,7 @@ import type { Design, Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { either, mapped, record, yesForDefaults } from '../core/record-types.ts';
-import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
+import { ABSENT, never, noLimit, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, every, nameList, oneOf, percent, period, yesOrNo } from '../core/value-types.ts';
 import {
@@ -26,7 +26,7 @@ import { groupSize } from '../framework/replication.ts';
 import { hasLocalSessions } from '../framework/server-fields.ts';
 import { COST, INSTANCES, MTBF, timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
-import { finalCodesOf, retriesFailures, retryOnField } from '../framework/optimism.ts';
+import { BALANCER_RETRY_ON, finalCodesOf, retryOnOf } from '../framework/proxy-retries.ts';
 import { asNode, componentName, defined, refsOf, type Site } from '../framework/site.ts';
 import {
   harmless,
@@ -37,12 +37,18 @@ import {
   type Validation,
 } from '../framework/validation.ts';
 
-const TIMEOUT = timeoutField('The maximum time to wait for each backend.', '1s');
+const TIMEOUT = timeoutField('The maximum time to wait for each backend.', '60s', 'nginx: proxy_read_timeout');
+const TOTAL_TIMEOUT = field(
+  'total timeout',
+  period,
+  "The maximum time for all attempts of a request together, like Envoy's route timeout.",
+  { absent: 'no limit', keywords: noLimit(ABSENT) },
+);
 const CONNECT_TIMEOUT = field(
   'connect timeout',
   period,
   'The time within which a backend must accept a new connection. A request that never connected is retried, even a write. `timeout` includes this time. The handshake needs a round trip, but adds no latency.',
-  { absent: 'requests use open connections, so the outcome on a dead backend is unknown', keywords: none(ABSENT) },
+  { absent: 'requests use open connections, so the outcome on a dead machine is unknown', keywords: none(ABSENT) },
 );
 const BACKEND_RETRIES = field(
   'retries',
@@ -52,12 +58,6 @@ const BACKEND_RETRIES = field(
     absent: 'all',
     keywords: { ...never(0), ...unlimited(ABSENT), 'at every other backend': ABSENT },
   },
-);
-const RETRY_ON = retryOnField(
-  'The failures that are retried, each with those before it: a backend that is not ready or never connected, any other rejection, the `error rate` of a component in a read or in any request, and the timeout or reset of a read or of any request. With `write timeouts`, a write can take effect twice. The errors of a `bad version` are never retried. If `retries` is set, the default is `timeouts`, as in nginx. The rejections of a rate limiter are retried only if this field is set.',
-  'errors',
-  'timeouts',
-  'write timeouts',
 );
 const HEALTH_CHECK = field(
   'health check',
@@ -309,13 +309,6 @@ function backupPriorities(
   return { levels, overProvisioning: levels.length };
 }
 
-/** A design that sets the number of retries has asked for them. */
-const setsRetries = (component: Component): boolean => settingOf(component, BACKEND_RETRIES, RETRIES) !== undefined;
-
-function retryOnOf(component: Component): NonNullable<LoadBalancerOptions<never, never>['retryOn']> {
-  return setsRetries(component) && !isSet(component, RETRY_ON) ? 'timeouts' : valueOf(component, RETRY_ON);
-}
-
 export const LOAD_BALANCER: ComponentType = {
   ...term('load balancer', { key: 'balancer', synonyms: ['lb', 'api gateway'] }),
   description: 'Distributes requests over the instances of the components that it calls.',
@@ -326,9 +319,10 @@ export const LOAD_BALANCER: ComponentType = {
     ROUTES,
     PREFER,
     TIMEOUT,
+    TOTAL_TIMEOUT,
     CONNECT_TIMEOUT,
     BACKEND_RETRIES,
-    RETRY_ON,
+    BALANCER_RETRY_ON,
     HEALTH_CHECK,
     CHECK_TIMEOUT,
     UNHEALTHY,
@@ -349,17 +343,6 @@ export const LOAD_BALANCER: ComponentType = {
     passesOnErrors: (one) => isOff(valueOf(one, OUTLIER_DETECTION) ?? { isOff: true }),
   },
   usage,
-  optimism(component, all) {
-    // A balancer that sets `retries` retries more, which is then the default that can hide a failure.
-    const optimism = retriesFailures(RETRY_ON, 'retried', component, all);
-    if (optimism === undefined || !setsRetries(component)) return optimism;
-    return {
-      ...optimism,
-      on: retryOnOf(component),
-      off: 'read errors',
-      claim: 'retries the errors of writes and the timeouts of reads',
-    };
-  },
   validate: (component, design) => [
     ...outlierWarnings(component, design),
     ...localityProblems(component, design),
@@ -396,10 +379,11 @@ export const LOAD_BALANCER: ComponentType = {
         timeout: settingOf(component, TIMEOUT, CALL_TIMEOUT),
         ...(retries === undefined ? {} : { attempts: 1 + retries }),
         retryOn: retryOnOf(component),
-        ...finalCodesOf(RETRY_ON, component, site),
+        ...finalCodesOf(retryOnOf(component), site),
         ...activeOptions(component),
         ...passiveOptions(component),
         ...defined({
+          totalTimeout: valueOf(component, TOTAL_TIMEOUT),
           connectTimeout: valueOf(component, CONNECT_TIMEOUT),
           // A controller adds and removes instances during the run, so the list of backends changes.
           discovery: callees.some(isControlled) || undefined,

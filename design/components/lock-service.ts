@@ -13,7 +13,8 @@ const MEMBERS = instancesField('The number of nodes in the Raft group. A majorit
   max: 100,
 });
 const LEASE = field('lease', period, 'The time after which a lock that has not been released expires.', {
-  default: '1s',
+  default: '15s',
+  source: 'Kubernetes: leader election lease duration',
   synonyms: ['ttl'],
   keywords: { ...noLimit(FOREVER), ...forever(FOREVER) },
 });

@@ -41,8 +41,6 @@ import {
   commitOf,
   FETCH_TIMEOUT,
   HEARTBEAT,
-  KAFKA,
-  KAFKA_REQUEST_TIMEOUT,
   MAX_POLL_INTERVAL,
   MAX_POLL_RECORDS,
   PARTITIONS,
@@ -50,7 +48,6 @@ import {
 } from '../framework/log-fields.ts';
 import { PARTITIONED_LOG, topicOf } from './partitioned-log.ts';
 import { QUEUE } from './queue.ts';
-import { clientTimeout } from '../framework/default-timeouts.ts';
 
 const SOURCE = sourceField('The partitioned log to consume.', 'partitioned log');
 const MEMBERS = instancesField('The number of members of the consumer group.', { max: 1_000 });
@@ -101,7 +98,7 @@ function memberOptions(processor: Component, topology: Topology): Partial<LogPro
     sessionTimeout,
     heartbeatEvery:
       givenValue(processor, HEARTBEAT) ?? Math.min(valueOf(processor, HEARTBEAT), Math.floor(sessionTimeout / 3)),
-    fetchTimeout: givenValue(processor, FETCH_TIMEOUT),
+    fetchTimeout: valueOf(processor, FETCH_TIMEOUT),
     maxPoll: valueOf(processor, MAX_POLL_RECORDS),
     maxPollInterval: valueOf(processor, MAX_POLL_INTERVAL),
     commitEvery: commitOf(processor) === 'auto' ? valueOf(processor, AUTO_COMMIT) : undefined,
@@ -260,10 +257,11 @@ export const LOG_PROCESSOR: ComponentType = {
       ...overloadAdviceOf(component, log),
     };
   },
-  defaultTimeout: (processor, all) =>
-    all.get(valueOf(processor, SOURCE))?.preset === KAFKA.name
-      ? clientTimeout(FETCH_TIMEOUT, [`${valueOf(processor, SOURCE)}.brokers`], KAFKA_REQUEST_TIMEOUT)
-      : undefined,
+  failoverTimers: () => [
+    [SESSION, '1s'],
+    [HEARTBEAT, '200ms'],
+    [FETCH_TIMEOUT, '500ms'],
+  ],
   build(component, site, index) {
     const log = logOf(component, site);
     const hasCalls = component.calls.length > 0;

@@ -10,7 +10,6 @@ import type { Component, ComponentType } from '../framework/component-type.ts';
 import { replicationModes } from '../framework/replication.ts';
 import { asNode, calleeName, componentsOfType, refOf, refOrRefs, refsOf, type Site } from '../framework/site.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
-import { clientTimeout } from '../framework/default-timeouts.ts';
 
 const MODE = field(
   'mode',
@@ -25,7 +24,7 @@ const POLL_INTERVAL = field('poll interval', period, 'The time between two reads
   keywords: never(FOREVER),
   ticks: 'per node',
 });
-const TIMEOUT = timeoutField('The maximum time to wait for each SQL statement and each message.', '200ms');
+const TIMEOUT = timeoutField('The maximum time to wait for each SQL statement and each message.');
 
 export const OUTBOX_RELAY: ComponentType = {
   ...term('outbox relay', { key: 'relay' }),
@@ -57,11 +56,6 @@ export const OUTBOX_RELAY: ComponentType = {
     ...design.missingCallee(component, 'queue', 'which receives the events'),
     ...changeFeedProblems(component, design),
   ],
-  defaultTimeout: ({ calls }) =>
-    clientTimeout(
-      TIMEOUT,
-      calls.map(({ to }) => to),
-    ),
   build: (component, site) =>
     asNode({
       actor: site.use({ outboxRelay }).outboxRelay({

@@ -17,7 +17,6 @@ import {
   type Topology,
 } from '../framework/site.ts';
 import { CALLS, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
-import { clientTimeout } from '../framework/default-timeouts.ts';
 
 const PUBLISH = field(
   'publish',
@@ -25,7 +24,7 @@ const PUBLISH = field(
   'How events reach the queue: through a transactional outbox and a relay, or by a direct call after or before the commit (a dual write).',
   { default: 'outbox', key: 'tells' },
 );
-const TIMEOUT = timeoutField('The maximum time to wait for each SQL statement and each message.', '200ms');
+const TIMEOUT = timeoutField('The maximum time to wait for each SQL statement and each message.');
 
 const PUBLISH_MODES = {
   'by outbox': 'outbox',
@@ -86,11 +85,6 @@ export const OUTBOX_SERVICE: ComponentType = {
     ];
     return missing.length > 0 || !design.knowsCalleesOf(component) ? missing : missingRelay(component, design);
   },
-  defaultTimeout: ({ calls }) =>
-    clientTimeout(
-      TIMEOUT,
-      calls.map(({ to }) => to),
-    ),
   build(component, site) {
     const publish = PUBLISH_MODES[valueOf(component, PUBLISH)];
     return asNode({

@@ -1,18 +1,17 @@
 /** The `paginator` component. */
 import { pageReader } from '../../models/isolation/page-reader.ts';
 import { rowsShownOnce } from '../../models/isolation/rows-shown-once.ts';
-import { field, givenValue, valueOf } from '../core/field.ts';
+import { field, valueOf } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { anyText, count, oneOf } from '../core/value-types.ts';
 import type { ComponentCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
-import { asNode, defined, refOf, refOrRefs, refsOf } from '../framework/site.ts';
+import { asNode, refOf, refOrRefs, refsOf } from '../framework/site.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
 import { ISOLATION, singleShardProblems } from './sql-database.ts';
 import { timeoutField } from '../framework/standard-fields.ts';
-import { clientTimeout } from '../framework/default-timeouts.ts';
 
 const SOURCE = field('source', anyText, 'The SQL database to list.', {
   isRequired: true,
@@ -31,7 +30,7 @@ const PAGE_SIZE = field('page size', count, 'The number of rows per page.', {
   keywords: unlimited(LIMITS.freeCount),
   limit: upTo(LIMITS.freeCount),
 });
-const TIMEOUT = timeoutField('The maximum time to wait for each SQL statement.', '500ms');
+const TIMEOUT = timeoutField('The maximum time to wait for each SQL statement.');
 
 /** Clients write the keys k1, k2 and so on. */
 const KEY_PREFIX = 'k';
@@ -50,7 +49,6 @@ export const PAGINATOR: ComponentType = {
   fields: [SOURCE, PAGINATION, PAGE_SIZE, TIMEOUT],
   notCallable: 'call the database that it lists',
   checks: { pages },
-  defaultTimeout: (component) => clientTimeout(TIMEOUT, [valueOf(component, SOURCE)]),
   isScopeOf: ['latency'],
   validate(component, design) {
     const database = design.components.get(valueOf(component, SOURCE));
@@ -71,7 +69,7 @@ export const PAGINATOR: ComponentType = {
         list: KEY_PREFIX,
         by: valueOf(component, PAGINATION),
         size: valueOf(component, PAGE_SIZE),
-        ...defined({ timeout: givenValue(component, TIMEOUT) }),
+        timeout: valueOf(component, TIMEOUT),
       }),
     }),
 };

@@ -1,5 +1,5 @@
 /** The `partitioned log` component. */
-import { ms } from '../../sim/index.ts';
+import { ms, type Micros } from '../../sim/index.ts';
 import { partitionsOf } from '../../models/log/cluster-metadata.ts';
 import { groupCoordinator } from '../../models/log/group-coordinator.ts';
 import { logBroker, type LogBrokerOptions } from '../../models/log/log-broker.ts';
@@ -33,7 +33,6 @@ import {
   DELIVERY_TIMEOUT,
   FLUSH_INTERVAL,
   KAFKA,
-  KAFKA_REQUEST_TIMEOUT,
   MAX_POLL_RECORDS,
   MIN_IN_SYNC,
   PARTITIONS,
@@ -45,7 +44,6 @@ import {
   UNCLEAN_ELECTION,
 } from '../framework/log-fields.ts';
 import { holdsOnlyDeadLetters } from './queue.ts';
-import { clientTimeout } from '../framework/default-timeouts.ts';
 
 /** Returns the partitions of the topic that is named after a log, or after a processor for its output. */
 export const topicOf = (component: Component): readonly string[] =>
@@ -58,6 +56,11 @@ const replicaCount = (log: Component): number =>
 
 const groupsOf = (log: Component, { components }: Site): readonly Component[] =>
   [...components.values()].filter((one) => consumedBy(one) === log.name);
+
+/** The default leaves time to look for another leader. */
+const requestTimeoutOf = (log: Component): Micros =>
+  givenValue(log, REQUEST_TIMEOUT) ??
+  Math.min(valueOf(log, REQUEST_TIMEOUT), Math.floor(valueOf(log, DELIVERY_TIMEOUT) / 2));
 
 const MAX_VOTERS = 9;
 
@@ -183,10 +186,11 @@ export const PARTITIONED_LOG: ComponentType = {
       isOptIn: (subject) => holdsOnlyDeadLetters(subject.component, subject),
     },
   },
-  defaultTimeout: (log) =>
-    valueOf(log, DELIVERY_TIMEOUT) > KAFKA_REQUEST_TIMEOUT
-      ? clientTimeout(REQUEST_TIMEOUT, [`${log.name}.brokers`], KAFKA_REQUEST_TIMEOUT)
-      : undefined,
+  failoverTimers: () => [
+    [BROKER_SESSION, '1s'],
+    [REPLICA_LAG, '500ms'],
+    [REQUEST_TIMEOUT, '1500ms'],
+  ],
   // As in Kafka, a producer pipelines its batches over one connection to each broker, which keeps them in order.
   multiplexes: ({ name }) => [`${name}.brokers`],
   build: (log, site) =>
@@ -195,7 +199,8 @@ export const PARTITIONED_LOG: ComponentType = {
         site.use({ logPublisher }).logPublisher({
           brokers: refsOf(site, `${log.name}.brokers`),
           partitions: topicOf(log),
-          ...defined({ acks: givenValue(log, ACKS), requestTimeout: givenValue(log, REQUEST_TIMEOUT) }),
+          ...defined({ acks: givenValue(log, ACKS) }),
+          requestTimeout: requestTimeoutOf(log),
           deliveryTimeout: valueOf(log, DELIVERY_TIMEOUT),
           retries: valueOf(log, PRODUCER_RETRIES) ?? Infinity,
         }),
@@ -241,7 +246,7 @@ export const PARTITIONED_LOG: ComponentType = {
           actor: site.use({ transactionCoordinator }).transactionCoordinator({
             brokers: refsOf(site, `${log.name}.brokers`),
             groups: refOf(site, `${log.name}.groups`),
-            ...defined({ timeout: givenValue(log, TRANSACTION_TIMEOUT) }),
+            timeout: valueOf(log, TRANSACTION_TIMEOUT),
           }),
         }),
     },

@@ -1,15 +1,17 @@
 /** The `projection` component. */
+import { ms, type Micros } from '../../sim/index.ts';
 import { latestValues } from '../../models/event-sourcing/latest-values.ts';
 import { ASKED } from '../../models/event-sourcing/stored-event.ts';
 import { projectedEvents } from '../observation/state-readers.ts';
-import { field, givenValue, valueOf } from '../core/field.ts';
+import { field, valueOf } from '../core/field.ts';
 import { MAX_DURATION } from '../core/limits.ts';
+import { none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { duration, oneOf } from '../core/value-types.ts';
 import { serviceTimeField, SOURCE_TIMEOUT, sourceField } from '../framework/standard-fields.ts';
 import { linearizabilityCheck } from '../framework/component-checks.ts';
-import type { ComponentType } from '../framework/component-type.ts';
-import { asNode, defined, refOf } from '../framework/site.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
+import { asNode, refOf } from '../framework/site.ts';
 
 const SOURCE = sourceField('The event store that the projection is built from.', 'event store');
 const GAPS = field(
@@ -20,10 +22,14 @@ const GAPS = field(
 );
 const EVENT_TIME = serviceTimeField('The CPU time of one event.', '20us');
 const LAG = field('lag', duration, 'The least time from an event to its application, as behind a poller or a broker.', {
-  default: '0',
+  absent: '100ms, or none with `gaps: skipped`, because it would hide the gaps',
   synonyms: ['delay'],
   limit: MAX_DURATION,
+  keywords: none(0),
 });
+
+const lagOf = (projection: Component): Micros =>
+  valueOf(projection, LAG) ?? (valueOf(projection, GAPS) === 'skipped' ? 0 : ms(100));
 
 export const PROJECTION: ComponentType = {
   ...term('projection', { synonyms: ['read model'] }),
@@ -44,13 +50,6 @@ export const PROJECTION: ComponentType = {
     type: ASKED,
   }),
   storesValues: true,
-  optimism: () => ({
-    field: LAG,
-    off: '100ms',
-    claim: 'applies each event at once',
-    checks: /^(reads|read your writes|monotonic reads|queue delay|completion time)\b/,
-    counter: 'applied',
-  }),
   checks: {
     reads: linearizabilityCheck((subject) => ({ writtenAt: [refOf(subject, valueOf(subject.component, SOURCE))] })),
   },
@@ -60,8 +59,8 @@ export const PROJECTION: ComponentType = {
         store: refOf(site, valueOf(component, SOURCE)),
         gaps: valueOf(component, GAPS),
         serviceTime: valueOf(component, EVENT_TIME),
-        ...defined({ timeout: givenValue(component, SOURCE_TIMEOUT) }),
-        ...(valueOf(component, LAG) > 0 && { lag: valueOf(component, LAG) }),
+        timeout: valueOf(component, SOURCE_TIMEOUT),
+        ...(lagOf(component) > 0 && { lag: lagOf(component) }),
       }),
     }),
 };

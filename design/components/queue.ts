@@ -20,7 +20,7 @@ import { asNode, defined, refOf, refsOf, type Topology } from '../framework/site
 import { pathTo, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import type { QueueBacklog } from '../ledger/backlog.ts';
 
-const VISIBILITY_TIMEOUT = field(
+export const VISIBILITY_TIMEOUT = field(
   'visibility timeout',
   after,
   'The time after which an unacknowledged message is delivered again.',
@@ -65,6 +65,12 @@ const MAX_LENGTH = field(
   "The maximum number of messages that are waiting or being processed. Further ones are rejected with `queue-full`, like RabbitMQ's `reject-publish`.",
   { absent: 'no limit', synonyms: ['max queue', 'capacity'], limit: upTo(LIMITS.freeCount) },
 );
+const REPLICATED = field(
+  'replicated',
+  yesOrNo,
+  'Whether it is a managed or replicated service instead of one machine. A search then gives it brown-outs, errors, delays and, unless it is `ordered`, duplicate deliveries. It never crashes.',
+  { default: 'no', synonyms: ['managed'] },
+);
 const STEP_TIME = optionalServiceTimeField('The CPU time of each operation on a message.');
 
 export const SQS: Preset = {
@@ -75,11 +81,12 @@ export const SQS: Preset = {
     { field: VISIBILITY_TIMEOUT, text: '30s', setting: 'VisibilityTimeout' },
     { field: MAX_ATTEMPTS, text: 'unlimited', setting: 'RedrivePolicy', unless: DEAD_LETTER_QUEUE },
     { field: MAX_ATTEMPTS, text: '10', setting: 'maxReceiveCount', when: DEAD_LETTER_QUEUE },
+    { field: REPLICATED, text: 'yes', setting: 'redundant storage across zones' },
     { field: DEDUPLICATION, text: 'yes', setting: 'FifoQueue', when: ORDERED },
   ],
   differences: [
-    'The queue is one node, and its messages never expire.',
-    'It never repeats or reorders a message by itself.',
+    'Its messages never expire.',
+    'It reorders only the messages that it delivers again, and delivers an acknowledged one again only in a search.',
     'A FIFO queue accepts more than 300 single sends per second, and deduplicates for longer than 5 minutes. A run that depends on either is undecided.',
   ],
 };
@@ -174,6 +181,7 @@ export const QUEUE: ComponentType = {
     ORDERED,
     DEDUPLICATION,
     MAX_LENGTH,
+    REPLICATED,
     STEP_TIME,
     CORES,
   ],
@@ -181,6 +189,7 @@ export const QUEUE: ComponentType = {
   priorityUse: (queue) => (valueOf(queue, PRIORITIES) ? 'orders' : undefined),
   presets: [SQS],
   sharesWork: true,
+  isManaged: (queue) => valueOf(queue, REPLICATED),
   handover: ({ name }, context) => ({ by: 'jobs', from: [refOf(context, name)] }),
   holding: (subject) => ({ unit: 'messages', queue: backlogOf(subject.component, subject) }),
   checks: { messages: IN_LEDGER, 'queue delay': delay, 'completion time': completion, 'message order': order },
@@ -206,6 +215,7 @@ export const QUEUE: ComponentType = {
           deadLetterQueue: deadLetters === undefined ? undefined : refOf<QueueProtocol>(site, deadLetters),
           deduplication: valueOf(component, DEDUPLICATION) ? undefined : false,
           ordered: valueOf(component, ORDERED) || undefined,
+          mayDuplicate: (valueOf(component, REPLICATED) && !valueOf(component, ORDERED)) || undefined,
           capacity: valueOf(component, MAX_LENGTH),
           serviceTime: valueOf(component, STEP_TIME),
         }),

@@ -124,10 +124,6 @@ function warningsOf(store: Component, design: Validation): readonly Inconsistenc
     ),
     ...ignoredUnless(isScaled(store), [BOOTSTRAP, STREAMING_RATE], 'the ring does not change; add a `scale` action'),
     ...aboutHints(
-      isSloppy(store) && !isSet(store, SLOPPY),
-      'also makes the quorum sloppy, as in Dynamo, so a read can miss a write; set `sloppy quorum: yes` to confirm this, or `sloppy quorum: no` for hints as in Cassandra',
-    ),
-    ...aboutHints(
       isSloppy(store) && givenValue(store, HINTS) === false,
       'applies only to coordinators, and the nodes that stand in for a replica still keep hints; set `sloppy quorum: no`',
     ),
@@ -167,6 +163,13 @@ export const QUORUM_STORE: ComponentType = {
   presets: [CASSANDRA],
   storesValues: true,
   isLeaderless: true,
+  failoverTimers: (store) =>
+    isSet(store, TIMEOUT)
+      ? []
+      : [
+          [READ_TIMEOUT, '1s'],
+          [WRITE_TIMEOUT, '1s'],
+        ],
   actions: [scaleRing],
   validate,
   derive: (store) =>

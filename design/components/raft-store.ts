@@ -36,52 +36,50 @@ const REQUEST_TIMEOUT = field(
   'request timeout',
   period,
   'The time for which a node waits for a majority, or for the leader to which it has forwarded a request. The request then fails.',
-  { default: '1s' },
+  { default: '7s', source: 'etcd: 5s plus two election timeouts' },
 );
 const ELECTION_TIMEOUT = field(
   'election timeout',
   period,
-  'A follower starts an election after one to two times this long without a leader.',
+  'A follower starts an election after one to two times this long without a leader. The default is longer by a round trip between its regions.',
   {
-    absent: '300ms more than a round trip between its regions',
+    default: '1s',
+    source: 'etcd: --election-timeout',
     limit: MAX_DURATION,
   },
 );
 
 const OPERATION_TIME = optionalServiceTimeField('The CPU time of one read or write on the leader.');
 
-const HEARTBEAT = field('heartbeat interval', period, 'The time between two heartbeats of the leader.', {
-  default: '50ms',
-  synonyms: ['heartbeat'],
-  limit: MAX_DURATION,
-});
+const HEARTBEAT = field(
+  'heartbeat interval',
+  period,
+  'The time between two heartbeats of the leader. The default is at most a third of `election timeout`.',
+  {
+    default: '100ms',
+    source: 'etcd: --heartbeat-interval',
+    synonyms: ['heartbeat'],
+    limit: MAX_DURATION,
+  },
+);
 
-const USUAL_TIMEOUT = ms(300);
+const MIN_HEARTBEAT = ms(50);
 
 const ETCD: Preset = {
   name: 'etcd',
   product: 'etcd 3.5',
   source: 'https://etcd.io/docs/v3.5/tuning/',
-  values: [
-    { field: ELECTION_TIMEOUT, text: '1s', setting: '--election-timeout' },
-    { field: HEARTBEAT, text: '100ms', setting: '--heartbeat-interval' },
-  ],
-  differences: [
-    'Without a leader, a request fails within 1 s. etcd holds it for up to 7 s.',
-    'There are no leases, watches, snapshots or changes of members.',
-  ],
+  values: [{ field: ELECTION_TIMEOUT, text: '1s', setting: '--election-timeout' }],
+  differences: ['There are no leases, watches, snapshots or changes of members.'],
 };
 
-/** A preset's interval gives way to an election timeout that is too short for it. */
-function heartbeatOf(store: Component): Micros {
-  const interval = valueOf(store, HEARTBEAT);
-  const fits = isSet(store, HEARTBEAT) || interval < (valueOf(store, ELECTION_TIMEOUT) ?? USUAL_TIMEOUT);
-  return fits ? interval : valueOf({ values: {} }, HEARTBEAT);
-}
+const heartbeatOf = (store: Component): Micros =>
+  givenValue(store, HEARTBEAT) ??
+  Math.min(valueOf(store, HEARTBEAT), Math.max(MIN_HEARTBEAT, Math.floor(valueOf(store, ELECTION_TIMEOUT) / 3)));
 
 function validate(store: Component, design: Validation): readonly Inconsistency[] {
-  const interval = valueOf({ values: store.values }, HEARTBEAT);
-  const timeouts = [...design.valuesOf(store, ELECTION_TIMEOUT), valueOf(store, ELECTION_TIMEOUT) ?? USUAL_TIMEOUT];
+  const interval = givenValue(store, HEARTBEAT) ?? MIN_HEARTBEAT;
+  const timeouts = [...design.valuesOf(store, ELECTION_TIMEOUT), valueOf(store, ELECTION_TIMEOUT)];
   return problemIf(
     timeouts.some((time) => time <= interval),
     pathTo(store, ELECTION_TIMEOUT),
@@ -116,10 +114,12 @@ export const RAFT_STORE: ComponentType = {
     },
   ],
   validate,
+  failoverTimers: () => [[REQUEST_TIMEOUT, '1s']],
   holding: (subject) => ({ ...tableHolding(subject, subject.use({ raftLog }).raftLog), log: true }),
   checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), ...leaderChecks('raft') },
   build(store, site) {
-    const electionTimeout = valueOf(store, ELECTION_TIMEOUT) ?? roundTripOf(store, site) + USUAL_TIMEOUT;
+    const isStated = isSet(store, ELECTION_TIMEOUT) || store.preset === ETCD.name;
+    const electionTimeout = valueOf(store, ELECTION_TIMEOUT) + (isStated ? 0 : roundTripOf(store, site));
     // A design describes a cluster that is running when the clients start.
     const startsLate = 2 * (electionTimeout + roundTripOf(store, site)) >= WARM_UP;
     const member = site.use({ raft }).raft({
@@ -129,7 +129,8 @@ export const RAFT_STORE: ComponentType = {
       ...(startsLate && { firstCandidate: refOf(site, store.name).id }),
       // The ledger reads the whole log.
       snapshotEvery: Infinity,
-      ...defined({ serviceTime: valueOf(store, OPERATION_TIME), maxWait: givenValue(store, REQUEST_TIMEOUT) }),
+      maxWait: valueOf(store, REQUEST_TIMEOUT),
+      ...defined({ serviceTime: valueOf(store, OPERATION_TIME) }),
     });
     return asNode({ ...cpuOf(store), actor: withDeduplication(member, store, site) });
   },

@@ -7,19 +7,19 @@ import { limitStore } from '../../models/limiter/limit-store.ts';
 import { scripted } from '../../models/limiter/scripted.ts';
 import { slidingWindowCounter } from '../../models/limiter/sliding-window-counter.ts';
 import { slidingWindowLog } from '../../models/limiter/sliding-window-log.ts';
-import { ms, s, type Check, type Micros } from '../../sim/index.ts';
+import { s, type Check, type Micros } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import { adjustableLimiter } from '../../models/limiter/adjustable-limiter.ts';
 import { limiter } from '../../models/limiter/limiter.ts';
 import type { LimiterPolicy } from '../../models/limiter/policy.ts';
 import { tokenBucket } from '../../models/limiter/token-bucket.ts';
 import { admittedRate, type AdmittedRateOptions } from '../checks/admitted-rate.ts';
-import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
+import { field, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { highestLimit, limitKeywords, limitText, steppedLimit } from '../core/rate-limits.ts';
 import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
-import { count, oneOf, period, type RateLimit } from '../core/value-types.ts';
+import { after, count, oneOf, period, type RateLimit } from '../core/value-types.ts';
 import { ACTION_AT, actionsOn, NEW_LIMIT, SET_LIMIT, type ActionHandler } from '../framework/actions.ts';
 import { CALL_ENDPOINT } from '../framework/call-fields.ts';
 import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
@@ -27,11 +27,10 @@ import type { Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { locationOf } from '../framework/placement.ts';
 import { sourcesOf } from '../framework/priorities.ts';
-import { REPLICAS, roundTripOf } from '../framework/replication.ts';
+import { REPLICAS } from '../framework/replication.ts';
 import { asNode, defined, refOrRefs, refsOf, type Site, type Topology } from '../framework/site.ts';
 import { CLOCK, clockOptionOf, INSTANCES } from '../framework/standard-fields.ts';
 import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
-import { REDIS_TIMEOUT } from '../framework/default-timeouts.ts';
 
 export const RATE = field(
   'rate',
@@ -92,16 +91,25 @@ const MAX_STORE_NODES = 9;
 const STORE_INSTANCES = field(
   'store instances',
   count,
-  'The number of nodes that hold shared counters. One is the primary, and replicates them asynchronously. If it does not respond, the next takes over.',
+  'The number of nodes that hold shared counters. One is the primary, and replicates them asynchronously. The next takes over after `failover`.',
   { absent: 'one in each zone and region of the limiter', limit: upTo(MAX_STORE_NODES) },
 );
 
-const USUAL_STORE_TIMEOUT = ms(50);
-
 const STORE_TIMEOUT = field('store timeout', period, 'The maximum time to wait for each node of the shared store.', {
-  absent: '50ms, plus a round trip between its regions',
+  default: '2s',
+  source: 'Jedis: socket timeout',
   keywords: noLimit(FOREVER),
 });
+
+const FAILOVER = field(
+  'failover',
+  after,
+  'The time for which the primary of the shared store must be silent before the next node takes over.',
+  {
+    default: '30s',
+    source: 'Redis Sentinel: down-after-milliseconds',
+  },
+);
 
 const ON_FAILURE = field(
   'on failure',
@@ -212,7 +220,7 @@ const validate = (gate: Component, design: Validation): readonly Inconsistency[]
     pathTo(gate, ROUNDING),
     'this algorithm makes no estimate; set `algorithm: sliding window counter`',
   ),
-  ...[STORE_INSTANCES, STORE_TIMEOUT].flatMap((one) =>
+  ...[STORE_INSTANCES, STORE_TIMEOUT, FAILOVER].flatMap((one) =>
     noEffectIf(
       isSet(gate, one) && !design.valuesOf(gate, COUNTERS).includes('shared'),
       pathTo(gate, one),
@@ -256,16 +264,16 @@ export const RATE_LIMITER: ComponentType = {
     COUNTERS,
     STORE_INSTANCES,
     STORE_TIMEOUT,
+    FAILOVER,
     ON_FAILURE,
     LIMIT_CLOCK,
   ],
   validate,
   checks: { 'rate limit': { build: limitCheck } },
-  defaultTimeout: (gate) =>
-    isShared(gate)
-      ? { field: STORE_TIMEOUT, usual: USUAL_STORE_TIMEOUT, realistic: REDIS_TIMEOUT, peers: [`${gate.name}.store`] }
-      : undefined,
-  callTimeout: (_gate, callee) => (isSet(callee, REPLICAS) ? CALL_TIMEOUT.fallback : undefined),
+  failoverTimers: (gate) => [
+    ...(isShared(gate) ? [[STORE_TIMEOUT, '200ms'] as const] : []),
+    ...(isShared(gate) && storeSize(gate) > 1 ? [[FAILOVER, '500ms'] as const] : []),
+  ],
   companions: {
     store: {
       isPresent: isShared,
@@ -275,7 +283,10 @@ export const RATE_LIMITER: ComponentType = {
           actor: site.use({ limitStore }).limitStore({
             policy: policyOf(gate, site),
             clock: valueOf(gate, CLOCK),
-            ...(storeSize(gate) > 1 && { nodes: refsOf(site, `${gate.name}.store`) }),
+            ...(storeSize(gate) > 1 && {
+              nodes: refsOf(site, `${gate.name}.store`),
+              failover: valueOf(gate, FAILOVER),
+            }),
           }),
         }),
     },
@@ -299,11 +310,11 @@ export const RATE_LIMITER: ComponentType = {
     const call = onlyCall(component);
     const target = refsOf<ComponentProtocol>(site, call.to);
     const { later: _later, ...limit } = valueOf(component, RATE);
-    // The limiter needs its own timeout to detect a silent primary.
     const isReplicated = isSet(site.components.get(call.to) as Component, REPLICAS);
-    const forwarding = isReplicated
-      ? ({ routing: 'failover', timeout: valueOf(call, CALL_TIMEOUT) } as const)
-      : defined({ timeout: givenValue(call, CALL_TIMEOUT) });
+    const forwarding = {
+      ...(isReplicated && ({ routing: 'failover' } as const)),
+      timeout: valueOf(call, CALL_TIMEOUT),
+    };
     // There are three models: one whose limit can change, one with local counters, and one with a shared store.
     if (isAdjusted(component))
       return asNode({ actor: use.adjustableLimiter<ComponentProtocol>({ target, limit, ...forwarding }) });
@@ -319,7 +330,7 @@ export const RATE_LIMITER: ComponentType = {
         ...common,
         store: refOrRefs(site, `${component.name}.store`),
         counting: use.scripted(),
-        storeTimeout: valueOf(component, STORE_TIMEOUT) ?? roundTripOf(component, site) + USUAL_STORE_TIMEOUT,
+        storeTimeout: valueOf(component, STORE_TIMEOUT),
         onStoreFailure: onFailure === 'local counters' ? policyOf(component, site) : mode,
       }),
     });

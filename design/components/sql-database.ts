@@ -22,19 +22,28 @@ import { failOver } from '../framework/action-handlers.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { tableHolding } from '../framework/holdings.ts';
 import {
-  asksForFailoverManager,
+  blocksCommits,
+  FAILOVER,
   REPLICAS,
   REPLICATION,
   replicationOptions,
   replicationProblems,
-  REQUEST_TIMEOUT,
+  replicationTimers,
   SEMI_SYNC_TIMEOUT,
+  semiSyncTimeoutOf,
 } from '../framework/replication.ts';
 import { retryHandlingOf, STORE_DEDUPLICATION, withDeduplication } from '../framework/deduplication.ts';
 import type { Preset } from '../framework/preset.ts';
 import { asNode, defined } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
-import { ENDPOINTS, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import {
+  ENDPOINTS,
+  noEffectIf,
+  pathTo,
+  problemIf,
+  type Inconsistency,
+  type Validation,
+} from '../framework/validation.ts';
 import { needsChangeFeed } from './outbox-relay.ts';
 import { FOREVER, noLimit } from '../core/special-values.ts';
 
@@ -79,6 +88,13 @@ const IDLE_TRANSACTION_TIMEOUT = field(
   { default: '5s', synonyms: ['idle in transaction session timeout'], keywords: noLimit(FOREVER) },
 );
 
+const WAIT_POINT = field(
+  'wait point',
+  oneOf('after sync', 'after commit'),
+  'With a `semi sync timeout`, whether other clients see a commit only after a replica has it, or while it waits for one. A failover can then undo what they have read.',
+  { default: 'after sync', source: 'MySQL: rpl_semi_sync_source_wait_point' },
+);
+
 const FAILOVER_DIFFERENCE =
   'An operator promotes a replica after `failover`. The product needs a separate tool for that.';
 
@@ -92,6 +108,7 @@ const POSTGRES: Preset = {
     'A synchronous commit blocks while its standby is down, and keeps its connection. With a time for `failover`, a `failover policy`, a `replica timeout` or `strict`, a failover manager such as Patroni is assumed instead.',
     'Reads see a blocked commit. A promoted or restarted primary waits only for the standbys that have connected to it.',
     FAILOVER_DIFFERENCE,
+    'The transaction of a silent client is aborted after `idle transaction timeout`, which the product disables by default.',
   ],
 };
 
@@ -104,9 +121,13 @@ const MYSQL: Preset = {
   values: [
     { field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' },
     { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_source_timeout' },
+    {
+      field: FAILOVER,
+      text: '10s',
+      setting: 'MySQL InnoDB Cluster: 5s of silence and group_replication_member_expel_timeout',
+    },
   ],
   differences: [
-    'Reads see a commit while it waits for a `semi-sync` replica, as with the wait point AFTER_COMMIT.',
     NO_SYNC_MODE,
     FAILOVER_DIFFERENCE,
     "Isolation levels and their default are PostgreSQL's, except that `repeatable read` allows lost updates, as in InnoDB.",
@@ -120,6 +141,8 @@ const MARIADB: Preset = {
   values: [
     { field: MAX_CONNECTIONS, text: '151', setting: 'max_connections' },
     { field: SEMI_SYNC_TIMEOUT, text: '10s', setting: 'rpl_semi_sync_master_timeout' },
+    { field: WAIT_POINT, text: 'after commit', setting: 'rpl_semi_sync_master_wait_point' },
+    { field: FAILOVER, text: '10s', setting: 'MaxScale: failcount × monitor_interval' },
   ],
   differences: [
     NO_SYNC_MODE,
@@ -127,12 +150,6 @@ const MARIADB: Preset = {
     "Isolation levels and their default are PostgreSQL's. Use `mysql` if innodb_snapshot_isolation is off, the default before 11.6.2.",
   ],
 };
-
-/** Without a failover manager, nothing removes a silent standby from `synchronous_standby_names`. */
-const blocksCommits = (database: Component): boolean =>
-  database.preset === POSTGRES.name &&
-  valueOf(database, REPLICAS)?.mode !== 'async' &&
-  !asksForFailoverManager(database);
 
 /** The key that marks a database whose `sync` replicas are built as `semi-sync` ones. No field has this name. */
 const LACKS_SYNC = 'lacks sync';
@@ -186,6 +203,7 @@ export const SQL_DATABASE: ComponentType = {
     SHARDING,
     ...REPLICATION,
     SEMI_SYNC_TIMEOUT,
+    WAIT_POINT,
     STORE_DEDUPLICATION,
   ],
   presets: [POSTGRES, MYSQL, MARIADB],
@@ -193,10 +211,19 @@ export const SQL_DATABASE: ComponentType = {
   isolatesUpdates,
   endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),
   actions: [failOver],
+  failoverTimers: replicationTimers,
   holding: (subject) => tableHolding(subject, subject.use({ storedRows }).storedRows),
   checks: { writes: IN_LEDGER, reads: linearizabilityCheck(retryHandlingOf), ...REPLICA_CHECKS },
   derive: withProductMode,
-  validate: (component, design) => [...replicationProblems(component, design), ...modeWarnings(component)],
+  validate: (component, design) => [
+    ...replicationProblems(component, design),
+    ...modeWarnings(component),
+    ...noEffectIf(
+      isSet(component, WAIT_POINT) && semiSyncTimeoutOf(component) === undefined,
+      pathTo(component, WAIT_POINT),
+      'it needs `semi-sync` replicas with a `semi sync timeout`; set those, or remove it',
+    ),
+  ],
   build(component, site) {
     const use = site.use({ postgres, replicatedDatabase, transactionalStore });
     const endpoints = Object.entries(valueOf(component, QUERIES) ?? {}).map(
@@ -214,10 +241,8 @@ export const SQL_DATABASE: ComponentType = {
     const store = isSet(component, REPLICAS)
       ? use.replicatedDatabase({
           ...replicationOptions(component, site, options.serviceTime),
-          ...(blocksCommits(component) && {
-            onReplicaLoss: 'block',
-            maxWait: givenValue(component, REQUEST_TIMEOUT) ?? site.duration,
-          }),
+          ...(valueOf(component, WAIT_POINT) === 'after commit' && { waitPoint: 'after-commit' }),
+          ...(blocksCommits(component) && { onReplicaLoss: 'block' }),
           ...options,
         })
       : use.transactionalStore(options);

@@ -20,11 +20,9 @@ const DEFAULT_RETRIES = 15;
 export const WEBHOOK_SENDER: ComponentType = {
   ...term('webhook sender', { key: 'webhooks' }),
   description:
-    'Stores each request as an event, once for each idempotency key, and delivers it to one component. Unless the call says otherwise, it retries 15 times, at intervals from 1s to 1h. It ignores reads.',
+    'Stores each request as an event, once for each idempotency key, and delivers it to one component. Unless the call says otherwise, it waits for 5s and retries 15 times, at intervals from 1s to 1h. It ignores reads.',
   fields: [ORDERED],
   calls: { count: 'exactly one', options: [CALL_TIMEOUT, RETRIES, BACKOFF, CIRCUIT_BREAKER] },
-  // The model's 5 s are as long as real senders wait.
-  callTimeout: () => undefined,
   buffers: true,
   dropsEndpoint: true,
   handover: handoverByCalls,

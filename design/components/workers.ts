@@ -1,5 +1,5 @@
 /** The `workers` component. */
-import { ms } from '../../sim/index.ts';
+import { ms, type Micros } from '../../sim/index.ts';
 import type { LockProtocol } from '../../models/lease/lock-server.ts';
 import { inboxWorker } from '../../models/outbox/inbox-worker.ts';
 import { deployableWorker } from '../../models/queue/deployable-worker.ts';
@@ -9,16 +9,16 @@ import { inboxEffects } from '../observation/state-readers.ts';
 import type { CallDesign } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS, MAX_DURATION } from '../core/limits.ts';
-import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
+import { either } from '../core/record-types.ts';
+import { ABSENT, FOREVER, never, noLimit, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
-import { anyText, distribution, duration, percent, yesOrNo } from '../core/value-types.ts';
+import { anyText, distribution, duration, every, percent, yesOrNo } from '../core/value-types.ts';
 import { CALL_FOR, CALL_TIMEOUT, downstreamCalls, onlyCall } from '../framework/calls.ts';
 import { concurrencyField, CORES, cpuOf, INSTANCES, serviceTimeField } from '../framework/standard-fields.ts';
 import { IN_LEDGER, type Located } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { effectHolding } from '../framework/holdings.ts';
 import { firstScalingDecision, GRACE_PERIOD as SERVER_GRACE_PERIOD } from '../framework/lifecycle-fields.ts';
-import type { Optimism } from '../framework/optimism.ts';
 import { CALL_READ_FROM } from '../framework/replication.ts';
 import { isStandby } from '../framework/resolved-calls.ts';
 import {
@@ -60,6 +60,7 @@ import {
   releaseStartupTime,
   surgeProblems,
 } from './release.ts';
+import { VISIBILITY_TIMEOUT } from './queue.ts';
 import { singleShardProblems } from './sql-database.ts';
 
 export const CONCURRENCY = concurrencyField('The number of jobs that each instance processes at the same time.', 1);
@@ -112,12 +113,27 @@ const POISON = field(
   { absent: 'none', synonyms: ['poison'] },
 );
 
+const EXTEND_VISIBILITY = field(
+  'extend visibility',
+  either<Micros | boolean>(every, yesOrNo),
+  "The interval at which a job restarts the queue's `visibility timeout`, so that a long job is not delivered again. `yes` is a third of that timeout.",
+  { default: 'no', synonyms: ['heartbeat'], keywords: { ...none(false), ...never(false) } },
+);
+
+function extensionIntervalOf(workers: Component, { components }: Site): Micros | undefined {
+  const given = valueOf(workers, EXTEND_VISIBILITY);
+  const queue = components.get(valueOf(workers, SOURCE_QUEUE) ?? '');
+  if (given === false || queue === undefined) return undefined;
+  return given === true ? Math.ceil(valueOf(queue, VISIBILITY_TIMEOUT) / 3) : given;
+}
+
 const GRACE_PERIOD = field(
   SERVER_GRACE_PERIOD.name,
   duration,
   "The time for which jobs can continue when their instance is scaled in or replaced. The others are interrupted, and delivered again after the queue's `visibility timeout`.",
   {
-    absent: 'unlimited',
+    default: '30s',
+    source: 'Kubernetes: terminationGracePeriodSeconds',
     synonyms: ['termination grace period'],
     keywords: { ...noLimit(FOREVER), ...none(0) },
     limit: MAX_DURATION,
@@ -135,21 +151,13 @@ const unusedLifecycle = (one: Field, workers: Component, design: Validation): re
     'no instance is started or stopped; set `autoscale`, or add a `scale` action or a release',
   );
 
-/** Kubernetes kills a pod after 30 s. */
-const FINISHES_JOBS: Optimism = {
-  field: GRACE_PERIOD,
-  off: '30s',
-  claim: 'finishes its jobs before it stops',
-  checks: /^(messages|effects|payments|writes)\b/,
-  counter: 'drained',
-};
-
 function jobOptions(component: Component, site: Site): JobOptions {
   const release = releaseOf(component, site.components.values());
   const { startUp: _startUp, ...version } = release === undefined ? {} : releasedVersion(release);
-  const grace = givenValue(component, GRACE_PERIOD);
+  const grace = isEverStopped(component, site.components.values()) ? valueOf(component, GRACE_PERIOD) : FOREVER;
   return defined({
     grace: grace === FOREVER ? undefined : grace,
+    extendEvery: extensionIntervalOf(component, site),
     versions: release && { [release.name]: version },
     latency: valueOf(component, LATENCY),
     errorRate: valueOf(component, ERROR_RATE),
@@ -178,9 +186,6 @@ const withWritesMarked = (calls: readonly CallDesign[]): readonly CallDesign[] =
     readsThrough(call) || isStandby(call) ? call : { ...call, values: { ...call.values, [CALL_FOR.key]: 'writes' } },
   );
 
-/** The default timeout of the calls to a lock service, and to the database of an inbox. */
-const SHORT_TIMEOUT = ms(200);
-
 const takesLock = (component: Component): boolean => isSet(component, LOCK);
 
 function holding(subject: Located): Holding | undefined {
@@ -205,6 +210,7 @@ export const WORKERS: ComponentType = {
     LATENCY,
     ERROR_RATE,
     POISON,
+    EXTEND_VISIBILITY,
     CORES,
     ...SCALING_FIELDS,
     GRACE_PERIOD,
@@ -232,12 +238,14 @@ export const WORKERS: ComponentType = {
     ...scalingProblems(component, design),
     ...releaseProblems(component, [], design),
     ...surgeProblems(component, design),
+    ...noEffectIf(
+      valueOf(component, EXTEND_VISIBILITY) !== false && !isSet(component, SOURCE_QUEUE),
+      pathTo(component, EXTEND_VISIBILITY),
+      'workers without a queue get no messages; set `queue`',
+    ),
     ...unusedLifecycle(STARTUP_TIME, component, design),
     ...harmless(unusedLifecycle(GRACE_PERIOD, component, design)),
   ],
-  optimism: (component, all) => (isEverStopped(component, all) ? FINISHES_JOBS : undefined),
-  callTimeout: (component, { type }) =>
-    isSet(component, INBOX) || type.name === 'lock service' ? SHORT_TIMEOUT : CALL_TIMEOUT.fallback,
   actions: [scaleWorkers],
   derive: withSpareWorkers,
   companions: { controller: workerController },
@@ -288,7 +296,7 @@ function buildPlain(component: Component, site: Site): AnyNodeOptions {
       : {
           service: refsOf<LockProtocol>(site, lockCall.to),
           resource,
-          timeout: givenValue(lockCall, CALL_TIMEOUT) ?? SHORT_TIMEOUT,
+          timeout: valueOf(lockCall, CALL_TIMEOUT),
         };
   const reads = lock === undefined && otherCalls.some(readsThrough);
   return asNode({
@@ -320,7 +328,7 @@ function buildWithInbox(component: Component, site: Site): AnyNodeOptions {
       serviceTime: valueOf(component, JOB_TIME),
       concurrency: valueOf(component, CONCURRENCY),
       ...jobOptions(component, site),
-      ...defined({ timeout: givenValue(call, CALL_TIMEOUT) }),
+      timeout: valueOf(call, CALL_TIMEOUT),
     }),
   });
 }

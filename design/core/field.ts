@@ -20,6 +20,8 @@ interface FieldOptions {
   readonly refersTo?: string | readonly string[];
   /** The value is a count of which more is better. It may have a range, as in `4 (3 to 6)`. */
   readonly isCapacity?: true;
+  /** The product and its setting from which the default is taken, such as `nginx: proxy_read_timeout`. */
+  readonly source?: string;
   /** The value is the interval of a periodic event, which occurs once per node or once per node and callee. */
   readonly ticks?: 'per node' | 'per callee';
 }

@@ -1,6 +1,6 @@
 /** The ways in which callers use a cache: which nodes hold a key, and what it means to list a cache under `calls`. */
 import { modulo } from '../../models/hashing/modulo.ts';
-import { ms, type Micros, type NodeRef } from '../../sim/index.ts';
+import type { Micros, NodeRef } from '../../sim/index.ts';
 import type { AsideOptions } from '../../models/cache/cache-aside-core.ts';
 import type { CacheServerProtocol } from '../../models/cache/cache-server.ts';
 import type { CacheTier } from '../../models/cache/cache-tier.ts';
@@ -17,7 +17,7 @@ import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
 import { ACTION_AT, actionsOn, NEW_SCALE, SCALE } from './actions.ts';
 import type { Component } from './component-type.ts';
 import { initialInstances } from './controller.ts';
-import { locationOf, upperBoundOf } from './placement.ts';
+import { locationOf } from './placement.ts';
 import { defined, refsOf, type Site } from './site.ts';
 import { CONSISTENT_HASH, optionalServiceTimeField } from './standard-fields.ts';
 
@@ -60,10 +60,8 @@ export const CACHE_TIMEOUT = field(
   'cache timeout',
   period,
   'The maximum time to wait for the `cache` of this call. The `timeout` of a cache that is listed before the call sets it too.',
-  { absent: '20ms plus the service time of the cache', keywords: noLimit(FOREVER) },
+  { default: '2s', source: 'Jedis: socket timeout', keywords: noLimit(FOREVER) },
 );
-
-const DEFAULT_TIMEOUT = ms(20);
 
 /** The hash rings of each run, by their members. Building one is slow, and all callers can share it. */
 const RINGS = new WeakMap<Site['nodes'], Map<string, Placement>>();
@@ -124,21 +122,13 @@ export function cacheTierOf(name: string, site: Site): CacheTier {
   });
 }
 
-/** Returns the timeout of a cached call that sets none. */
-export function usualCacheTimeout(cache: Component): Micros {
-  const serviceTime = valueOf(cache, LOOKUP_TIME);
-  return DEFAULT_TIMEOUT + (serviceTime === undefined ? 0 : upperBoundOf(serviceTime));
-}
-
 /** Returns the cache-aside options of a call through `cache`. */
 export function cacheAsideOptions(call: CallDesign, cache: string, site: Site): AsideOptions {
   const component = site.components.get(cache) as Component;
-  const cacheTimeout =
-    valueOf(call, CACHE_TIMEOUT) ?? (valueOf(component, LOOKUP_TIME) && usualCacheTimeout(component));
   const policy = valueOf(component, WRITE_POLICY);
   return {
     tier: cacheTierOf(cache, site),
-    ...defined({ cacheTimeout }),
+    cacheTimeout: valueOf(call, CACHE_TIMEOUT),
     ...(policy === 'write through' && { onWrite: 'set' }),
     ...(policy === 'write around' && { onWrite: 'ignore' }),
   };

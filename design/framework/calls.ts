@@ -1,6 +1,6 @@
 /** The options of a call between two components, and their translation to the options of the models. */
 import type { CallFilter } from '../../models/server/call-filter.ts';
-import { fixedBackoff, fullJitter, ms } from '../../sim/index.ts';
+import { fixedBackoff, fullJitter, ms, s, type Micros } from '../../sim/index.ts';
 import type { ClientOptions } from '../../models/client/client-options.ts';
 import { bulkhead } from '../../models/resilience/bulkhead.ts';
 import { circuitBreaker } from '../../models/resilience/circuit-breaker.ts';
@@ -16,8 +16,9 @@ import type { DownstreamCall, PoolOptions } from '../../models/server/call-optio
 import type { CallDesign, Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
+import { either } from '../core/record-types.ts';
 import { ABSENT, forever, never, none } from '../core/special-values.ts';
-import { anyText, countFromZero, oneOf, period, yesOrNo, type BreakerRule } from '../core/value-types.ts';
+import { anyText, countFromZero, oneOf, period, phrase, SPAN, yesOrNo, type BreakerRule } from '../core/value-types.ts';
 import { CACHE_TIMEOUT, cacheAsideOptions } from './cache-calls.ts';
 import {
   ASYNC,
@@ -57,18 +58,28 @@ import { localityPolicies } from './locality.ts';
 import { CALL_READ_FROM, isReplicaGroup } from './replication.ts';
 import { componentName, defined, refOf, refOrRefs, refsOf, type Site } from './site.ts';
 
-export const CALL_TIMEOUT = timeoutField('The maximum time to wait for the response to each attempt.', '1s');
+export const CALL_TIMEOUT = timeoutField(
+  'The maximum time to wait for the response to each attempt. For a call to a cache, the default is that of `cache timeout`.',
+);
 export const RETRIES = field('retries', countFromZero, 'The number of retries after the first attempt.', {
   default: '0',
   synonyms: ['max retries'],
   keywords: { ...never(0), ...forever(LIMITS.count) },
 });
+const doubling = phrase(
+  'a base such as `200ms doubling`',
+  `(${SPAN}) doubling(?: with jitter)?|exponential (${SPAN})`,
+  ([first, second]) => {
+    const base = period.parse(first ?? second);
+    return base === undefined ? undefined : { base };
+  },
+);
 export const BACKOFF = field(
   'backoff',
-  period,
-  'A fixed delay before each retry, instead of exponential backoff with full jitter.',
+  either<Micros | { readonly base: Micros }>(period, doubling),
+  'A fixed delay before each retry, or the base of exponential backoff with full jitter. That doubles up to 5s or 16 times the base, whichever is more.',
   {
-    absent: '50ms doubling with jitter',
+    default: '50ms doubling',
     keywords: none(0),
   },
 );
@@ -140,6 +151,13 @@ export function withoutIgnoredOptions(call: CallDesign, caller: ComponentType): 
 /** Returns whether a request can succeed although this call fails. */
 export const isOptionalCall = (call: CallDesign): boolean => valueOf(call, OPTIONAL) || valueOf(call, ASYNC);
 
+/** Returns the field whose default is the timeout of a call that sets none. */
+export const timeoutDefaultOf = ({ to }: CallDesign, components: Site['components']): Field<Micros> =>
+  components.get(to)?.type.isCache === true ? CACHE_TIMEOUT : CALL_TIMEOUT;
+
+const timeoutOf = (call: CallDesign, { components }: Site): Micros =>
+  givenValue(call, CALL_TIMEOUT) ?? (timeoutDefaultOf(call, components).fallback as Micros);
+
 /** Returns the call of a component that makes exactly one. */
 export const onlyCall = ({ calls }: Component): CallDesign => calls[0] as CallDesign;
 
@@ -153,14 +171,20 @@ export function routingTo(call: CallDesign, site: Site): Pick<DownstreamCall, 'r
   };
 }
 
+/** Returns the longest delay before a retry that a call states. */
+export function longestBackoffOf(call: CallDesign): Micros {
+  const backoff = givenValue(call, BACKOFF) ?? 0;
+  return typeof backoff === 'number' ? backoff : Math.max(s(5), 16 * backoff.base);
+}
+
 /** Returns the backoff policy of a call. `retries` overrides the number that the call sets. */
 export function backoffOf(call: CallDesign, site: Site, retries = valueOf(call, RETRIES)) {
   const use = site.use({ fixedBackoff, fullJitter });
-  const backoff = valueOf(call, BACKOFF);
+  const backoff = givenValue(call, BACKOFF);
   const attempts = retries + 1;
-  return backoff === undefined
-    ? use.fullJitter({ attempts, base: ms(50) })
-    : use.fixedBackoff({ attempts, base: backoff, cap: backoff });
+  if (backoff === undefined) return use.fullJitter({ attempts, base: ms(50) });
+  if (typeof backoff === 'number') return use.fixedBackoff({ attempts, base: backoff, cap: backoff });
+  return use.fullJitter({ attempts, base: backoff.base, cap: longestBackoffOf(call) });
 }
 
 function breakerOf(values: Values, site: Site): Policy {
@@ -245,7 +269,7 @@ export function clientCallOptions(
     });
   const policies = [...attemptPolicies(call, site), ...(pool ? [pool as Policy] : [])];
   return {
-    timeout: valueOf(call, CALL_TIMEOUT),
+    timeout: timeoutOf(call, site),
     ...(valueOf(call, RETRIES) === 0 ? {} : { retry: backoffOf(call, site), ...budgetOf(call) }),
     ...(policies.length === 0 ? {} : { policies }),
     ...(sendsDeadline(call) ? { propagates: true } : {}),
@@ -339,7 +363,7 @@ function downstreamCall(call: CallDesign, calls: readonly CallDesign[], site: Si
   const update = protectionOf(call, site.components.get(call.to) as Component);
   return {
     target: refOrRefs(site, call.to),
-    timeout: valueOf(call, CALL_TIMEOUT),
+    timeout: timeoutOf(call, site),
     optional,
     ...requestFilterOf(call),
     ...(policies.length === 0 ? {} : { policies }),

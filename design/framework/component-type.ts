@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/index.ts';
 import type { TargetLocator } from '../../models/client/target-locator.ts';
 import type { LagSource } from '../checks/consumer-lag.ts';
-import type { CallDesign, ActionDesign, ComponentDesign, Design, Values } from '../core/design.ts';
+import type { ActionDesign, ComponentDesign, Design, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 import type { Term } from '../core/terms.ts';
 import type { Holding } from '../ledger/account.ts';
@@ -10,8 +10,6 @@ import type { BacklogSource } from '../ledger/backlog.ts';
 import type { Handover } from '../ledger/handovers.ts';
 import type { ActionHandler } from './actions.ts';
 import type { CheckContext, ComponentCheck, Located } from './component-checks.ts';
-import type { DefaultTimeout } from './default-timeouts.ts';
-import type { Optimism } from './optimism.ts';
 import type { Preset } from './preset.ts';
 import type { Hop, Routes } from './routes.ts';
 import type { AnyNodeOptions, Site, Topology } from './site.ts';
@@ -77,6 +75,8 @@ interface NodeTraits {
   readonly companions?: Readonly<Record<string, Companion>>;
   /** Returns the components to which each node has one ordered connection instead of a pool. */
   multiplexes?(component: Component): readonly string[];
+  /** Returns whether a provider runs it on machines that the design does not show, so that it never crashes as a whole. */
+  isManaged?(component: Component): boolean;
   /** Its instances elect a leader, and callers stay with the instance that responds. */
   readonly isConsensusGroup?: true;
   /** Any instance serves any request, and callers try the next one if a connection fails. */
@@ -151,15 +151,6 @@ interface LedgerTraits {
 interface CheckTraits {
   /** The checks that can be evaluated for it, by name. */
   readonly checks?: Readonly<Record<string, ComponentCheck>>;
-  /** Returns its default that can hide a failure from a check. `all` are the components as the design lists them. */
-  optimism?(component: Component, all: readonly Component[]): Optimism | undefined;
-  /** Returns its field whose default gives up on a silent peer sooner than real clients do. */
-  defaultTimeout?(component: Component, all: ReadonlyMap<string, Component>): DefaultTimeout | undefined;
-  /**
-   * Returns the timeout of a call that sets none, if the type does not use the default of that option. It returns
-   * undefined if the timeout cannot hide a failure.
-   */
-  callTimeout?(component: Component, callee: Component, call: CallDesign): Micros | undefined;
   /** The other checks that can name it as their scope. */
   readonly isScopeOf?: readonly string[];
   /** The checks that are valid only in a design that has a component of this type. */
@@ -188,6 +179,8 @@ interface TimelineTraits {
 interface MonitoringTraits {
   /** Present if it waits for its calls before it responds to a read, so that a monitor's probe passes through it. */
   readonly probes?: ProbeRules;
+  /** Returns the fields that decide how long the failure of one of its nodes lasts, each with a short value, as in YAML. */
+  failoverTimers?(component: Component): readonly (readonly [field: Field<Micros | undefined>, fast: string])[];
   /** Returns how long it serves a cached response, during which a monitor cannot see a failure behind it. */
   cacheTtl?(component: Component): Micros;
   /** Returns the time within which the failures that it detects are repaired. Undefined if it triggers no repairs. */

@@ -18,7 +18,11 @@ const timerValue = {
 };
 
 const timer = (name: string, usual: string, description: string, setting = `${name} ms`): Field<Micros> =>
-  field(name, timerValue, description, { default: usual, synonyms: [setting] });
+  field(name, timerValue, description, {
+    default: usual,
+    source: `Kafka: ${setting.replaceAll(' ', '.')}`,
+    synonyms: [setting],
+  });
 
 export const PARTITIONS = field(
   'partitions',
@@ -73,13 +77,13 @@ export const BROKERS = field(
 
 export const BROKER_SESSION = timer(
   'broker session timeout',
-  '1s',
+  '9s',
   'The time after which a silent broker loses its partitions and leaves the in-sync replicas.',
 );
 
 export const REPLICA_LAG = timer(
   'replica lag time',
-  '500ms',
+  '30s',
   'The time after which a follower that is behind leaves the in-sync replicas.',
   'replica lag time max ms',
 );
@@ -105,28 +109,28 @@ export const UNCLEAN_ELECTION = field(
 
 export const DELIVERY_TIMEOUT = timer(
   'delivery timeout',
-  '3s',
+  '2m',
   'The time for which the producer retries a message, even after its caller has given up.',
 );
 
 export const REQUEST_TIMEOUT = timer(
   'request timeout',
-  '1500ms',
-  'The time after which the producer gives up on a silent broker, and looks for another leader.',
+  '30s',
+  'The time after which the producer gives up on a silent broker, and looks for another leader. The default is at most half of `delivery timeout`.',
 );
 
-export const FETCH_TIMEOUT = timer(
-  'fetch timeout',
-  '500ms',
-  'The time after which a member gives up on a silent broker, in addition to the wait of a fetch for messages.',
-);
-
-/** The `request.timeout.ms` of Kafka's producers and consumers. */
-export const KAFKA_REQUEST_TIMEOUT = ms(30_000);
+export const FETCH_TIMEOUT: Field<Micros> = {
+  ...timer(
+    'fetch timeout',
+    '30s',
+    'The time after which a member gives up on a silent broker, in addition to the wait of a fetch for messages.',
+  ),
+  source: REQUEST_TIMEOUT.source as string,
+};
 
 export const TRANSACTION_TIMEOUT = timer(
   'transaction timeout',
-  '3s',
+  '60s',
   'The time after which the open transaction of a `log processor` is aborted, as when that has crashed.',
 );
 
@@ -152,13 +156,13 @@ export const AUTO_COMMIT = timer(
 
 export const SESSION = timer(
   'session timeout',
-  '1s',
+  '45s',
   'The time after which the partitions of a silent member move, even if it has restarted.',
 );
 
 export const HEARTBEAT = timer(
   'heartbeat interval',
-  '200ms',
+  '3s',
   'The time between heartbeats, from which a member learns of a rebalance. The default is at most a third of `session timeout`.',
 );
 
@@ -171,9 +175,6 @@ export const MAX_POLL_INTERVAL = timer(
 export const MAX_POLL_RECORDS = field('max poll records', count, 'The maximum number of messages in a batch.', {
   default: '20',
 });
-
-/** The timers that decide how soon another node takes over. */
-export const FAILOVER_TIMERS: readonly Field<Micros>[] = [BROKER_SESSION, REPLICA_LAG, SESSION, HEARTBEAT];
 
 /** Returns when a log processor commits its offsets. */
 export function commitOf(processor: Component): NonNullable<typeof COMMIT.fallback> {
@@ -190,20 +191,14 @@ export const KAFKA: Preset = {
   values: [
     { field: ACKS, text: 'all', setting: 'acks' },
     { field: MIN_IN_SYNC, text: '1', setting: 'min.insync.replicas' },
-    { field: BROKER_SESSION, text: '9s', setting: 'broker.session.timeout.ms' },
-    { field: REPLICA_LAG, text: '30s', setting: 'replica.lag.time.max.ms' },
     { field: FLUSH_INTERVAL, text: '30s', setting: 'vm.dirty_expire_centisecs' },
     { field: UNCLEAN_ELECTION, text: 'no', setting: 'unclean.leader.election.enable' },
-    { field: DELIVERY_TIMEOUT, text: '2m', setting: 'delivery.timeout.ms' },
     { field: AUTO_COMMIT, text: '5s', setting: 'auto.commit.interval.ms' },
-    { field: SESSION, text: '45s', setting: 'session.timeout.ms' },
-    { field: HEARTBEAT, text: '3s', setting: 'heartbeat.interval.ms' },
-    { field: MAX_POLL_INTERVAL, text: '5m', setting: 'max.poll.interval.ms' },
     { field: MAX_POLL_RECORDS, text: '500', setting: 'max.poll.records' },
   ],
   differences: [
     'A topic has 2 partitions and 3 replicas by default, where Kafka has 1 of each.',
-    'The idempotent producer drops its own repeats, but not those of its caller. Its attempts time out after 1.5 s instead of 30 s.',
+    'The idempotent producer drops its own repeats, but not those of its caller.',
     'Brokers have no retention and no preferred leader election. They have no controlled shutdown either, so each restart waits for the old session to expire.',
     'The controller and the coordinators run on the brokers, move without a delay, and lose no offsets.',
     'A new group starts at the earliest offset after 300 ms. Rebalances are eager, and a batch comes from one partition.',

@@ -1,11 +1,11 @@
 /** Primary-replica replication with failover, for the component types that support it. */
-import { ms, s, type Distribution, type Micros } from '../../sim/index.ts';
+import { ms, type Distribution, type Micros } from '../../sim/index.ts';
 import { failoverOperator } from '../../models/replication/failover-operator.ts';
 import type { ReplicaProtocol } from '../../models/replication/replica-protocol.ts';
 import type { CallDesign } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { upTo } from '../core/limits.ts';
-import { ABSENT, FOREVER, none } from '../core/special-values.ts';
+import { ABSENT, FOREVER, never, noLimit, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import {
   after,
@@ -19,9 +19,17 @@ import {
 } from '../core/value-types.ts';
 import { locationOf, regionsOf } from './placement.ts';
 import { instancesOf, ZONES } from './standard-fields.ts';
-import type { Component } from './component-type.ts';
+import type { Component, ComponentType } from './component-type.ts';
 import { asNode, defined, refsOf, WARM_UP, type AnyNodeOptions, type Site } from './site.ts';
-import { noEffectIf, pathTo, pathToCall, problemIf, type Inconsistency, type Validation } from './validation.ts';
+import {
+  harmless,
+  noEffectIf,
+  pathTo,
+  pathToCall,
+  problemIf,
+  type Inconsistency,
+  type Validation,
+} from './validation.ts';
 
 export const REPLICAS = field(
   'replicas',
@@ -33,12 +41,13 @@ export const REPLICAS = field(
     limit: upTo<ReplicaSet>(100, ' replicas', (replicas) => replicas.count),
   },
 );
-const FAILOVER = field(
+export const FAILOVER = field(
   'failover',
   after,
   'A replica is promoted when no primary has responded for this time. With an operator, a primary that restarts sooner resumes, after an outage of about 500ms at most. With the other policies, it restarts as a replica.',
   {
-    default: '500ms',
+    default: '30s',
+    source: 'Patroni: ttl',
     synonyms: ['failover timeout'],
     ticks: 'per node',
   },
@@ -64,24 +73,27 @@ export const SEMI_SYNC_TIMEOUT = field(
   'semi sync timeout',
   period,
   'The time for which a commit waits for a `semi-sync` replica. The primary then continues asynchronously, and a failover can lose those writes.',
-  { absent: 'the operator drops a silent replica, and does not promote it' },
+  {
+    absent: 'the operator drops a silent replica, and does not promote it',
+    keywords: { ...never(FOREVER), ...noLimit(FOREVER) },
+  },
 );
 const REPLICA_TIMEOUT = field(
   'replica timeout',
   period,
   'The time after which the operator drops a silent synchronous replica. Until then, the reads and writes that need it wait.',
-  { absent: '300ms, or more across regions' },
+  { default: '10s', source: 'Patroni: loop_wait' },
 );
 export const REQUEST_TIMEOUT = field(
   'request timeout',
   period,
   'The time for which a node waits for its replicas, or for the node to which it has forwarded a request. The request then fails.',
-  { absent: '1s, plus any `semi sync timeout`' },
+  { absent: 'no limit, as in PostgreSQL and MySQL' },
 );
 export const REPLICATION_LAG = field(
   'replication lag',
   duration,
-  'The delay of asynchronous replicas, in addition to the network latency.',
+  'The delay of asynchronous replicas, in addition to the network latency. If it is set, a synchronous replica confirms a write at once, and applies it this much later.',
   {
     default: '1ms',
     key: 'lag',
@@ -109,6 +121,12 @@ export const CALL_READ_FROM = field(
     synonyms: ['read preference'],
   },
 );
+export const PRIMARY_AFTER_WRITE = field(
+  'primary after write',
+  period,
+  "The time after a client group's write of a key in which the primary serves its reads of that key. It should exceed the lag.",
+  { absent: 'none', synonyms: ['read own writes for'], keywords: none(ABSENT) },
+);
 const APPLY_TIME = field(
   'apply time',
   distribution,
@@ -119,6 +137,7 @@ const APPLY_TIME = field(
 export const REPLICATION: readonly Field[] = [
   REPLICAS,
   READ_FROM,
+  PRIMARY_AFTER_WRITE,
   FAILOVER,
   FAILOVER_POLICY,
   STRICT,
@@ -151,26 +170,32 @@ export const spansRegions = (component: Component): boolean => regionsOf(compone
 export const roundTripOf = (component: Component, { regionLatency = REGION_LATENCY }: Site): Micros =>
   spansRegions(component) ? 2 * regionLatency : 0;
 
-/** Returns the options that let replicas serve reads. A store without any has replicas that only store the log. */
-function readOptions(component: Component, { components }: Site, serviceTime: Distribution | undefined) {
-  const readFrom = valueOf(component, READ_FROM);
+function replicasServeReads(component: Component, components: ReadonlyMap<string, Component>): boolean {
   const usesReplicas = (call: CallDesign): boolean =>
     call.to === component.name && (valueOf(call, CALL_READ_FROM) ?? 'primary') !== 'primary';
-  const servesReads = readFrom !== 'primary' || [...components.values()].some(({ calls }) => calls.some(usesReplicas));
-  if (!servesReads && !isSet(component, APPLY_TIME)) return {};
-  return { readFrom, ...defined({ applyTime: valueOf(component, APPLY_TIME) ?? serviceTime }) };
+  return (
+    valueOf(component, READ_FROM) !== 'primary' ||
+    [...components.values()].some(({ calls }) => calls.some(usesReplicas))
+  );
+}
+
+/** Returns the options that let replicas serve reads. A store without any has replicas that only store the log. */
+function readOptions(component: Component, { components }: Site, serviceTime: Distribution | undefined) {
+  if (!replicasServeReads(component, components) && !isSet(component, APPLY_TIME)) return {};
+  return {
+    readFrom: valueOf(component, READ_FROM),
+    ...defined({
+      applyTime: valueOf(component, APPLY_TIME) ?? serviceTime,
+      primaryAfterWrite: valueOf(component, PRIMARY_AFTER_WRITE),
+    }),
+  };
 }
 
 /** Returns the `semi sync timeout`, if it applies. */
-const semiSyncTimeoutOf = (component: Component): Micros | undefined =>
+export const semiSyncTimeoutOf = (component: Component): Micros | undefined =>
   valueOf(component, REPLICAS)?.mode === 'semi-sync' && hasOperator(component) && !valueOf(component, STRICT)
     ? valueOf(component, SEMI_SYNC_TIMEOUT)
     : undefined;
-
-function semiSyncOptions(component: Component): { readonly semiSyncTimeout?: Micros; readonly maxWait?: Micros } {
-  const semiSyncTimeout = semiSyncTimeoutOf(component);
-  return semiSyncTimeout === undefined ? {} : { semiSyncTimeout, maxWait: semiSyncTimeout + s(1) };
-}
 
 /** Returns whether an operator keeps track of the replicas that are in sync. */
 const dropsReplicas = (component: Component): boolean =>
@@ -178,14 +203,27 @@ const dropsReplicas = (component: Component): boolean =>
   valueOf(component, REPLICAS)?.mode !== 'async' &&
   semiSyncTimeoutOf(component) === undefined;
 
+/** Returns the `failoverTimers` of a component that can have `replicas`. */
+export function replicationTimers(component: Component): ReturnType<NonNullable<ComponentType['failoverTimers']>> {
+  if (!isSet(component, REPLICAS)) return [];
+  return [
+    [FAILOVER, '500ms'],
+    ...(dropsReplicas(component) && !blocksCommits(component) ? [[REPLICA_TIMEOUT, '500ms'] as const] : []),
+  ];
+}
+
 export const electsByMajority = (component: Component): boolean => valueOf(component, FAILOVER_POLICY) === 'majority';
 
 /** Returns whether a design says who promotes a replica, when, or what the primary does without one. */
-export const asksForFailoverManager = (component: Component): boolean =>
+const asksForFailoverManager = (component: Component): boolean =>
   isSet(component, FAILOVER_POLICY) ||
   isSet(component, STRICT) ||
   isSet(component, REPLICA_TIMEOUT) ||
   (givenValue(component, FAILOVER) ?? FOREVER) < FOREVER;
+
+/** Without a failover manager, nothing removes a silent standby from PostgreSQL's `synchronous_standby_names`. */
+export const blocksCommits = (database: Component): boolean =>
+  database.preset === 'postgres' && valueOf(database, REPLICAS)?.mode !== 'async' && !asksForFailoverManager(database);
 
 /** Returns the model options of a component that has `replicas`. */
 export function replicationOptions(component: Component, site: Site, serviceTime: Distribution | undefined) {
@@ -202,15 +240,17 @@ export function replicationOptions(component: Component, site: Site, serviceTime
     (hasOperator(component) && startsAt >= valueOf(component, FAILOVER));
   return {
     ...(startsLate && { startsAtOnce: true }),
-    ...semiSyncOptions(component),
     ...defined({
-      replicaTimeout: givenValue(component, REPLICA_TIMEOUT),
-      maxWait: givenValue(component, REQUEST_TIMEOUT),
+      semiSyncTimeout: semiSyncTimeoutOf(component),
+      // A primary whose commits block keeps serving reads, so it must notice a silent standby at once.
+      replicaTimeout:
+        dropsReplicas(component) && !blocksCommits(component) ? valueOf(component, REPLICA_TIMEOUT) : undefined,
     }),
+    maxWait: valueOf(component, REQUEST_TIMEOUT) ?? site.duration,
     nodes: refsOf<ReplicaProtocol>(site, component.name),
     replication: mode,
     onReplicaLoss: mode !== 'async' && valueOf(component, STRICT) ? 'read-only' : 'continue',
-    ...(mode === 'async' ? { lag: valueOf(component, REPLICATION_LAG) } : {}),
+    ...(mode === 'async' || isSet(component, REPLICATION_LAG) ? { lag: valueOf(component, REPLICATION_LAG) } : {}),
     ...(lease > DEFAULT_LEASE ? { lease, electionTimeout: lease + LEASE_MARGIN } : {}),
     ...(hasOperator(component)
       ? {}
@@ -258,9 +298,16 @@ export function replicationProblems(component: Component, design: Validation): r
       '`strict` applies only to synchronous replicas; set `replicas: 1, sync`, or remove `strict`',
     ),
     ...problemIf(
-      isSet(component, REPLICATION_LAG) && valueOf(component, REPLICAS)?.mode !== 'async',
+      isSet(component, REPLICATION_LAG) && replicationModes(component, design).length === 0,
       pathTo(component, REPLICATION_LAG),
-      'only asynchronous replicas have a replication lag; set `replicas: 1, async`',
+      'only replicas have a replication lag; set `replicas: 1`',
+    ),
+    ...harmless(
+      noEffectIf(
+        isSet(component, PRIMARY_AFTER_WRITE) && !replicasServeReads(component, design.components),
+        pathTo(component, PRIMARY_AFTER_WRITE),
+        'the primary serves every read; set `read from: replicas`',
+      ),
     ),
     ...noEffectIf(
       isSet(component, SEMI_SYNC_TIMEOUT) && semiSyncTimeoutOf(component) === undefined,

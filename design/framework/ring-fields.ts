@@ -95,7 +95,7 @@ export const CONFLICTS = field(
     term('last write wins', { synonyms: ['lww', 'timestamps'] }),
     term('version vectors', { synonyms: ['vector clocks'] }),
   ),
-  'How versions are ordered. `last write wins` trusts the wall clocks of the nodes. With `version vectors`, a write first reads its key, concurrent values are kept, and a read returns the latest of them.',
+  'How versions are ordered. `last write wins` trusts the wall clocks of the nodes. With `version vectors`, a write replaces the values that existed when it was sent, concurrent values are kept, and a read returns the latest of them.',
   { default: 'last write wins', synonyms: ['conflict resolution', 'versioning'] },
 );
 
@@ -111,19 +111,25 @@ export const OPERATION_TIME = optionalServiceTimeField(
 );
 
 export const TIMEOUT = field('timeout', period, 'The time after which a node considers another unreachable.', {
-  absent: '100ms more than a round trip between its regions',
+  absent: 'the `read timeout` or `write timeout`, or a quarter of it with a sloppy quorum',
   limit: MAX_DURATION,
 });
 
-const waitField = (operation: string): Field<Micros | undefined> =>
-  field(`${operation} timeout`, period, `The longest time that a node waits for the replicas of a ${operation}.`, {
-    absent: 'four times the timeout',
-    synonyms: [`${operation} request timeout`, `${operation} request timeout in ms`],
-    limit: MAX_DURATION,
-  });
+const waitField = (operation: string, usual: string): Field<Micros> =>
+  field(
+    `${operation} timeout`,
+    period,
+    `The longest time that a node waits for the replicas of a ${operation}. If \`timeout\` is set, the default is four times that.`,
+    {
+      default: usual,
+      source: `Cassandra: ${operation}_request_timeout`,
+      synonyms: [`${operation} request timeout`, `${operation} request timeout in ms`],
+      limit: MAX_DURATION,
+    },
+  );
 
-export const READ_TIMEOUT = waitField('read');
-export const WRITE_TIMEOUT = waitField('write');
+export const READ_TIMEOUT = waitField('read', '5s');
+export const WRITE_TIMEOUT = waitField('write', '2s');
 
 export const SPECULATIVE_RETRY = field(
   'speculative retry',
@@ -195,8 +201,6 @@ export const CASSANDRA: Preset = {
     { field: HINT_WINDOW, text: '3h', setting: 'max_hint_window' },
     { field: HANDOFF_INTERVAL, text: '10s', setting: 'HintsService.startDispatch' },
     { field: ANTI_ENTROPY, text: 'never', setting: 'nodetool repair' },
-    { field: WRITE_TIMEOUT, text: '2s', setting: 'write_request_timeout' },
-    { field: READ_TIMEOUT, text: '5s', setting: 'read_request_timeout' },
     { field: SYNC, text: 'periodic', setting: 'commitlog_sync' },
     { field: SYNC_PERIOD, text: '10s', setting: 'commitlog_sync_period' },
     { field: READ_REPAIR, text: 'blocking', setting: 'read_repair' },

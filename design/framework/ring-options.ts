@@ -6,13 +6,13 @@ import { dynamoNode } from '../../models/dynamo/dynamo-node.ts';
 import type { DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
 import { timestamps } from '../../models/versioning/timestamps.ts';
 import { groupBy } from '../../sim/base/collections.ts';
-import { ms, s, type Micros } from '../../sim/index.ts';
+import { s, type Micros } from '../../sim/index.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { FOREVER } from '../core/special-values.ts';
 import { actionsOn, SCALE } from './actions.ts';
 import type { Component } from './component-type.ts';
 import { locationOf, regionsOf } from './placement.ts';
-import { roundTripOf, spansRegions } from './replication.ts';
+import { spansRegions } from './replication.ts';
 import {
   ANTI_ENTROPY,
   BOOTSTRAP,
@@ -65,9 +65,7 @@ export const isCassandraLevel = (store: Component, quorum: Field<Level>): boolea
 const prefersCassandra = (store: Component): boolean =>
   store.preset === CASSANDRA.name || QUORUMS.some((one) => isCassandraLevel(store, one));
 
-/** In Dynamo, hinted handoff is part of a sloppy quorum. */
-export const isSloppy = (store: Component): boolean =>
-  givenValue(store, SLOPPY) ?? (valueOf(store, HINTS) && !prefersCassandra(store));
+export const isSloppy = (store: Component): boolean => valueOf(store, SLOPPY);
 
 export const usesCassandraModel = (store: Component): boolean =>
   prefersCassandra(store) && !isSloppy(store) && valueOf(store, CONFLICTS) === 'last write wins';
@@ -146,13 +144,12 @@ export function ringOptions(store: Component, topology: Topology): DynamoOptions
 }
 
 /** Returns the timeouts of a call to one replica, and of the whole read or write. */
-function timeoutsOf(store: Component, site: Site, operation: Field<Micros | undefined>) {
-  const given = valueOf(store, TIMEOUT);
-  const usual = given ?? roundTripOf(store, site) + ms(100);
-  const maxWait = given === undefined ? valueOf(store, operation) : givenValue(store, operation);
+function timeoutsOf(store: Component, operation: Field<Micros>) {
+  const timeout = valueOf(store, TIMEOUT);
+  if (timeout !== undefined) return { timeout, maxWait: givenValue(store, operation) ?? 4 * timeout };
+  const maxWait = valueOf(store, operation);
   // A sloppy quorum needs time to try a second node.
-  const timeout = given ?? (isSloppy(store) ? usual : (maxWait ?? usual));
-  return { timeout, maxWait: maxWait ?? 4 * usual };
+  return { timeout: isSloppy(store) ? Math.ceil(maxWait / 4) : maxWait, maxWait };
 }
 
 const intervalOf = (store: Component, interval: Field<Micros>): Micros | 'never' =>
@@ -182,9 +179,9 @@ function maintenanceOptions(store: Component) {
   } as const;
 }
 
-function sharedOptions(store: Component, site: Site) {
-  const reads = timeoutsOf(store, site, READ_TIMEOUT);
-  const writes = timeoutsOf(store, site, WRITE_TIMEOUT);
+function sharedOptions(store: Component) {
+  const reads = timeoutsOf(store, READ_TIMEOUT);
+  const writes = timeoutsOf(store, WRITE_TIMEOUT);
   return {
     readRepair: ({ yes: 'blocking', background: true, no: false } as const)[valueOf(store, READ_REPAIR)],
     handOffEvery: handsOff(store) ? intervalOf(store, HANDOFF_INTERVAL) : 'never',
@@ -208,7 +205,7 @@ export function ringNode(store: Component, site: Site): AnyNodeOptions {
       ...placementOptions(store, site),
       readLevel: modelLevel(valueOf(store, READ_QUORUM)),
       writeLevel: modelLevel(valueOf(store, WRITE_QUORUM)),
-      ...sharedOptions(store, site),
+      ...sharedOptions(store),
       speculativeRetry: speculation === 'always' ? 0 : speculation,
       repairEvery: intervalOf(store, ANTI_ENTROPY),
       gcGrace: '240h',
@@ -219,7 +216,7 @@ export function ringNode(store: Component, site: Site): AnyNodeOptions {
   const actor = use.dynamoNode({
     ...ringOptions(store, site),
     quorum: isSloppy(store) ? 'sloppy' : 'strict',
-    ...sharedOptions(store, site),
+    ...sharedOptions(store),
     ...(speculation !== 'always' && { speculativeRetry: speculation }),
     antiEntropyEvery: intervalOf(store, ANTI_ENTROPY),
   });

@@ -97,8 +97,14 @@ export const CLOCK = field(
 export const clockOptionOf = (component: Component): { readonly clock?: 'wall' } =>
   valueOf(component, CLOCK) === 'wall' ? { clock: 'wall' } : {};
 
-export const timeoutField = (description: string, usual: string): Field<Micros> =>
-  field('timeout', period, description, { default: usual, keywords: noLimit(FOREVER) });
+/** Among the shortest defaults of real clients. Go's net/http, gRPC and most database drivers have none. */
+const CLIENT_TIMEOUT = { default: '10s', source: 'OkHttp: readTimeout' };
+
+export const timeoutField = (
+  description: string,
+  usual = CLIENT_TIMEOUT.default,
+  source = CLIENT_TIMEOUT.source,
+): Field<Micros> => field('timeout', period, description, { default: usual, source, keywords: noLimit(FOREVER) });
 
 export const concurrencyField = (description: string, usual: number): Field<number> =>
   field('concurrency', count, description, {
@@ -117,7 +123,7 @@ export const SOURCE_TIMEOUT = field(
   'source timeout',
   period,
   'The time after which a request to the event store is repeated. A poll for events has it in addition to its wait.',
-  { default: '200ms' },
+  CLIENT_TIMEOUT,
 );
 
 export const INSTANCES = instancesField('The number of instances.');

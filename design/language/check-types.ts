@@ -41,6 +41,7 @@ import { freshReadsOf, NO_LOST_UPDATES, type ComponentCheck, type Subject } from
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { componentName, type UseModels } from '../framework/site.ts';
 import { COMPONENT_TYPES, withType } from './component-types.ts';
+import { RECOVERY, recoveryTarget } from './recovery-target.ts';
 import {
   callScopeOf,
   clientQueueDelayOf,
@@ -178,9 +179,9 @@ export const CHECK_TYPES: readonly CheckType[] = [
     onRequests(errorRate, ...SLOS['error rate'].synonyms),
   ),
   objective(
-    'recovery',
-    within,
-    'The goodput of each endpoint, of reads and writes, and of each shard returns to 90% of its baseline within this time after the last fault, release, rate spike or disruptive action, such as one that lowers capacity. Expected rejections that rise with a fault are not goodput. After a fault or a loss of capacity, queued work must also resume.',
+    RECOVERY,
+    recoveryTarget,
+    'The goodput of each endpoint, of reads and writes, and of each shard returns to 90% of its baseline within this time after the last fault, release, rate spike or disruptive action, such as one that lowers capacity. Expected rejections that rise with a fault are not goodput. After a fault or a loss of capacity, queued work must also resume. `outages up to 35s` lets each fault make requests miss the SLOs for that long.',
     {
       hasOneVerdict: true,
       coversWork: true,

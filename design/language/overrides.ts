@@ -10,13 +10,12 @@ import type {
   FieldAddress,
   Values,
 } from '../core/design.ts';
-import { isSet, valueOf } from '../core/field.ts';
+import { valueOf } from '../core/field.ts';
 import { isScoped } from '../../sim/slo/scoped-target.ts';
 import { didYouMean } from '../core/suggestions.ts';
 import { parseValue } from '../core/yaml-tree.ts';
 import { CACHE_TIMEOUT } from '../framework/cache-calls.ts';
 import { CALL_CACHE, CALL_TIMEOUT } from '../framework/calls.ts';
-import { REPLICAS, REPLICATION_LAG } from '../framework/replication.ts';
 import { callKey, ENDPOINTS, numbered, type Inconsistency } from '../framework/validation.ts';
 import { ambiguityAdvice, ambiguityOf } from './ambiguities.ts';
 import { isCheckedBy } from './check-types.ts';
@@ -212,32 +211,16 @@ function designWith(design: Design, setting: Setting): Design {
   }
 }
 
-/** A `replication lag` in the file applies only to asynchronous replicas, so it is dropped when a variant or a parameter selects another mode. */
-function withoutUnusedLag(
-  part: ComponentDesign,
-  varied: readonly FieldAddress[],
-  given: readonly FieldAddress[],
-): ComponentDesign {
-  const has = (addresses: readonly FieldAddress[], name: string): boolean =>
-    addresses.some((address) => address.part === part.name && address.field === name);
-  const isUnused = isSet(part, REPLICATION_LAG) && valueOf(part, REPLICAS)?.mode !== 'async';
-  return isUnused && has([...varied, ...given], REPLICAS.key) && !has(given, REPLICATION_LAG.key)
-    ? { ...part, values: withValue(part.values, REPLICATION_LAG.key, null) }
-    : part;
-}
-
 /** Returns the design with these parameters applied and no variants. @throws ConfigError if a name is unknown or a value is invalid. */
 export function withParams(design: Design, params: Values): Design {
   const settings = settingsOf(design, params);
   const changed = withTargetedActions(settings.reduce(designWith, design));
-  const given = settings.map(({ address }) => address);
   const isOff = (check: string): boolean => {
     const name = typeAndScope({ check }).type;
     return Object.hasOwn(design.places, `promises.${name}`) && !changed.checks.some((one) => one.name === name);
   };
   return {
     ...changed,
-    components: changed.components.map((part) => withoutUnusedLag(part, design.variants, given)),
     broken: design.broken.filter((check) => !isOff(check)),
     variants: [],
   };

@@ -1,7 +1,8 @@
 /** The fields under `limits`, which restrict the faults that a search generates, as `nemesis.limits` does in TypeScript. */
 import { field, type Field } from '../core/field.ts';
+import { FOREVER, unlimited } from '../core/special-values.ts';
 import { findTerm, term, type Term } from '../core/terms.ts';
-import { countFromZero, duration, nameList, oneOf, type ValueType } from '../core/value-types.ts';
+import { count, countFromZero, duration, nameList, oneOf, type ValueType } from '../core/value-types.ts';
 import { FAULT_TYPES } from './fault-types.ts';
 
 export const EVERY_KIND = term('all');
@@ -31,6 +32,13 @@ export const MUST_HEAL = field(
   { absent: 'none' },
 );
 
+export const SLO_FAILURES = field(
+  'slo failures',
+  count,
+  'The number of failed machines, links or zones under which a search fails a missed SLO. Under other faults it lists the misses, and checks safety and recovery. With `any`, SLOs apply under all faults, including traffic spikes.',
+  { default: '1', keywords: { any: FOREVER, ...unlimited(FOREVER) } },
+);
+
 const NO_LIMIT = { absent: 'no limit' };
 
 /** The assumptions about timing, by the limit that each sets. */
@@ -56,4 +64,4 @@ export const TIMING_FIELDS = {
   ),
 } as const;
 
-export const SEARCH_LIMIT_FIELDS: readonly Field[] = [SPARE, MUST_HEAL, ...Object.values(TIMING_FIELDS)];
+export const SEARCH_LIMIT_FIELDS: readonly Field[] = [SPARE, MUST_HEAL, SLO_FAILURES, ...Object.values(TIMING_FIELDS)];

@@ -50,6 +50,12 @@ const REPLICATED_STORE: Decisions = {
     },
   },
   'read from': { ...READ_FROM, applies: having('replicas') },
+  'primary after write': {
+    topic: 'data',
+    values: { '2s': 'The primary serves more reads, and each client must remember when it last wrote.' },
+    more: 'The primary serves more reads.',
+    applies: having('replicas'),
+  },
   failover: {
     topic: 'both',
     more: 'A failed primary is replaced later.',
@@ -164,6 +170,14 @@ export const DATA_DECISIONS: Readonly<Record<string, Decisions>> = {
   'kv store': { ...REPLICATED_STORE, fencing: policy({ yes: 'Each write must carry the token of its lock.' }) },
   'sql database': {
     ...REPLICATED_STORE,
+    'semi sync timeout': {
+      ...policy({ never: 'Writes block while no replica is reachable.' }),
+      applies: having('semi sync timeout'),
+    },
+    'wait point': {
+      ...policy({ 'after sync': 'A commit holds its locks until a replica has it.' }),
+      applies: having('semi sync timeout'),
+    },
     isolation: policy({
       'repeatable read': 'Conflicting transactions fail, and must be retried.',
       serializable: 'Conflicting transactions fail, and must be retried.',

@@ -56,7 +56,10 @@ const CALL: Decisions = {
   backoff: {
     topic: 'load',
     answers: ['retry storm'],
-    values: { default: 'A retried request takes longer, because the delay doubles, with jitter.' },
+    values: {
+      default: 'A retried request takes longer, because the delay doubles, with jitter.',
+      '500ms doubling': 'A retried request takes longer, because the delay starts higher and doubles, with jitter.',
+    },
     waits: true,
     more: 'A retried request takes longer.',
     start: 500_000,
@@ -234,6 +237,7 @@ const LOAD_BALANCER: Decisions = {
     },
   },
   timeout: TIMEOUT,
+  'total timeout': { ...TIMEOUT, applies: having('total timeout') },
   'connect timeout': {
     topic: 'load',
     answers: ['failure'],
@@ -245,10 +249,10 @@ const LOAD_BALANCER: Decisions = {
     ...RETRY_ON,
     idea: 'retries',
     values: {
-      timeouts:
-        'A read that timed out is sent again, which adds load to slow backends. So is a write that returned an error.',
-      ...RETRY_ON.values,
-      errors: 'A write can be applied twice.',
+      timeouts: 'A read that timed out is sent again, which adds load to slow backends.',
+      '[timeouts, read errors]': 'A read that failed or timed out is sent again, which adds load.',
+      '[timeouts, errors]': 'A request that failed is sent again, so a write can be applied twice.',
+      unreachable: 'Errors of one backend reach the clients.',
     },
     // `write timeouts` is not offered, because a few runs rarely hit the window in which a write is repeated.
   },
@@ -396,5 +400,10 @@ export const SERVICE_DECISIONS: Readonly<Record<string, Decisions>> = {
     concurrency: { topic: 'load', more: 'Its callees get more calls at once.', less: 'A backlog drains more slowly.' },
     inbox: { topic: 'data', values: { yes: 'Each job also writes its id to the database.' } },
     'grace period': GRACE_PERIOD,
+    'extend visibility': {
+      topic: 'both',
+      values: { yes: 'A job that hangs keeps its message for as long as its worker runs.' },
+      applies: having('queue'),
+    },
   },
 };

@@ -146,11 +146,13 @@ export function hasSideEffects(after: TrialMetrics, before: TrialMetrics): boole
     after.work[key] > 1.2 * before.work[key] + slack;
   // A limiter that admitted too much is meant to reject more.
   const mustReject = before.verdicts.some(({ type, status }) => type === 'rate limit' && status === 'violated');
+  // A request whose work was lost is better refused.
+  const saved = Math.max(0, before.work.lost - after.work.lost);
   const doesLess =
-    falls(after.completed, before.completed, ALL_WORK) ||
+    falls(after.completed + saved, before.completed, ALL_WORK) ||
     falls(after.work.done, before.work.done, ALL_WORK) ||
     Object.entries(before.completedBy).some(([name, count]) =>
-      falls(after.completedBy[name] ?? 0, count, CLASS_WORK),
+      falls((after.completedBy[name] ?? 0) + saved, count, CLASS_WORK),
     ) ||
     after.calm.errorRate > before.calm.errorRate + 0.01;
   // A dead-letter queue may take the work that was lost or stuck.

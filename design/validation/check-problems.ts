@@ -1,6 +1,7 @@
 /** Validates the `checks` and `expect` of a design against its components. */
 import type { CheckDesign, Design } from '../core/design.ts';
 import { DEFAULT_SCOPE, splitScope, targetsOf } from '../../sim/slo/scoped-target.ts';
+import { delayTargets } from '../../sim/slo/slo-targets.ts';
 import { suggestName } from '../core/suggestions.ts';
 import { namesOf } from '../core/terms.ts';
 import type { Component } from '../framework/component-type.ts';
@@ -16,6 +17,7 @@ import {
   METRICS,
 } from '../language/check-types.ts';
 import { COMPONENT_TYPES } from '../language/component-types.ts';
+import { limitsIn, RECOVERY } from '../language/recovery-target.ts';
 import { CHECKS, EXPECT } from '../language/top-level.ts';
 
 export function checkProblems(design: Design, validation: Validation): readonly Inconsistency[] {
@@ -26,10 +28,33 @@ export function checkProblems(design: Design, validation: Validation): readonly 
   );
   return [
     ...(unparsed.components.length > 0 ? [] : design.checks.flatMap((check) => subjectProblems(check, validation))),
+    ...outageProblems(design),
     ...unknown.map((name) => ({
       path: EXPECT.key,
       message: `"${name}" is not listed under \`checks\`${suggestName(name, titles)}`,
     })),
+  ];
+}
+
+function outageProblems({ checks }: Design): readonly Inconsistency[] {
+  const targets = checks.flatMap(({ name, value }) => (name === RECOVERY ? targetsOf(value) : []));
+  const scopes = targets.flatMap(([scope, target]) => (limitsIn(target).outage === undefined ? [] : scope));
+  const path = `${CHECKS.key}.${RECOVERY}`;
+  const hasSlo = checks.some(({ name }) => {
+    const { callees, target } = checkTypeOf(name);
+    return callees !== undefined || target === delayTargets;
+  });
+  return [
+    ...problemIf(
+      scopes.some((scope) => scope !== DEFAULT_SCOPE),
+      path,
+      'an accepted outage applies to all SLOs; remove its scope',
+    ),
+    ...problemIf(
+      scopes.length > 0 && !hasSlo,
+      path,
+      'an outage is the time in which an SLO is missed; add one, such as `availability: 99.9%`',
+    ),
   ];
 }
 

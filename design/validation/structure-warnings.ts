@@ -2,7 +2,6 @@
 import { groupBy, sum } from '../../sim/base/collections.ts';
 import * as types from '../components/index.ts';
 import { EMBEDDED } from '../components/load-balancer.ts';
-import { SQS } from '../components/queue.ts';
 import { INBOX } from '../components/workers.ts';
 import type { CallDesign, Design } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
@@ -140,8 +139,8 @@ const OUTSIDE = [
 ];
 
 function unplacedComponent(one: Component, { faults }: Design): readonly Inconsistency[] {
-  // SQS spans the zones of its region by itself.
-  if (OUTSIDE.includes(one.type) || one.preset === SQS.name || valueOf(one, EMBEDDED)) return [];
+  // A managed service spans the zones of its region by itself.
+  if (OUTSIDE.includes(one.type) || one.type.isManaged?.(one) === true || valueOf(one, EMBEDDED)) return [];
   return Object.entries({ zone: ZONES, region: REGION }).flatMap(([place, setting]) => {
     const failing = new Set(
       faults.flatMap((fault) => (fault.kind === `${place}-outage` && !isDisabled(fault) ? fault.on : [])),

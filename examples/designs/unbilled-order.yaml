@@ -13,10 +13,11 @@ components:
   shop:
     type: outbox service
     publish: after commit | outbox # a dual write, or a transactional outbox
+    timeout: 200ms
     calls: [orders, events]
 
   orders: { type: sql database, deduplication: yes }
-  relay: { type: outbox relay, calls: [orders, events] }
+  relay: { type: outbox relay, timeout: 200ms, calls: [orders, events] }
   events: { type: queue, deduplication: yes, visibility timeout: 500ms }
 
   billing:
@@ -24,7 +25,7 @@ components:
     queue: events
     inbox: yes
     concurrency: 4
-    calls: bills
+    calls: { bills: { timeout: 200ms } }
 
   bills: { type: sql database, deduplication: yes }
 

@@ -7,7 +7,7 @@ question: One of three zones fails. Does autoscaling replace it in time?
 duration: 70s
 components:
   users: { type: clients, rate: 90/s, zones: [edge], calls: lb }
-  lb: { type: load balancer, zones: [edge], health check: 500ms, calls: api }
+  lb: { type: load balancer, zones: [edge], timeout: 1s, health check: 500ms, calls: api }
   api:
     type: server
     zones: [a, b, c]

@@ -13,7 +13,7 @@ components:
     keys: 600
     calls: { gate: { timeout: 1s, retries: 1 } }
   gate: { type: rate limiter, rate: 5000/s, calls: web }
-  web: { type: server, cores: 2, calls: { db: { cache: memcached, timeout: 300ms } } }
+  web: { type: server, cores: 2, calls: { db: { cache: memcached, cache timeout: 20ms, timeout: 300ms } } }
   memcached: { type: cache }
   db: { type: kv store, service time: exponential 14ms }
 faults:

@@ -8,14 +8,14 @@ duration: 30s
 components:
   shoppers: { type: clients, rate: 50/s, reads: 0%, endpoint: checkout, calls: lb }
   searchers: { type: clients, rate: 10/s, endpoint: search, calls: lb }
-  lb: { type: load balancer, calls: api }
+  lb: { type: load balancer, timeout: 1s, calls: api }
   api:
     type: server
     instances: 3
     readiness probe: { every: 2s, through: index | none }
     endpoints:
       checkout: { calls: orders }
-      search: { service time: 5ms, calls: index }
+      search: { service time: 5ms, calls: { index: { timeout: 1s } } }
   orders: { type: sql database, deduplication: yes }
   index: { type: server, service time: 10ms }
 faults:

@@ -7,7 +7,7 @@ question: The database pauses for eight seconds. How long is the outage?
 duration: 50s
 components:
   users: { type: clients, rate: 60/s, calls: lb }
-  lb: { type: load balancer, calls: api }
+  lb: { type: load balancer, timeout: 1s, calls: api }
   api:
     type: server
     instances: 3

@@ -32,9 +32,14 @@ export interface LoadBalancerOptions<P, S> {
    */
   readonly timeout?: Duration;
   /**
+   * The timeout for all attempts of a request together, like the route timeout of Envoy.
+   * @defaultValue No limit.
+   */
+  readonly totalTimeout?: Duration;
+  /**
    * The time within which a backend must accept the connection of an attempt. A request that never connected had no effect,
    * so it is retried whatever its message. `timeout` includes this time.
-   * @defaultValue Requests use open connections, so a dead backend causes a timeout or a reset with an unknown outcome.
+   * @defaultValue Requests use open connections, so a dead machine causes a timeout or a reset with an unknown outcome.
    */
   readonly connectTimeout?: Duration;
   /**
@@ -43,13 +48,14 @@ export interface LoadBalancerOptions<P, S> {
    */
   readonly attempts?: number;
   /**
-   * The failures that are retried. Each value includes those before it: `unreachable` (the backend is not serving),
-   * `rejections`, `read errors` (the code `error` in response to a read) and `errors`, which are all definite. `timeouts` adds
-   * the timeouts and resets of requests with `op: 'read'`, and `write timeouts` those of all requests. For
-   * requests without an `op`, list `idempotent` instead.
+   * The failures that are retried: a map from each cause to the requests that it covers, such as
+   * `{ connect: 'all', timeout: 'idempotent' }`, a name, or a list of these. `unreachable` covers `connect`, `rejections` adds
+   * those, and `read errors` and `errors` add the error responses without effect. `timeouts` is nginx's default: `connect`, and
+   * the resets and timeouts of idempotent requests. `write timeouts` covers those of all requests. A read has `op: 'read'`.
+   * For requests without an `op`, list `idempotent`.
    * @defaultValue `'errors'`
    */
-  readonly retryOn?: RetryOn | 'timeouts' | 'write timeouts';
+  readonly retryOn?: RetryOn;
   /**
    * The codes of the rejections that go to the caller like responses, such as `rate-limited`. They are not retried, and
    * do not eject a backend.
@@ -149,6 +155,7 @@ export const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, neve
   weights: true,
   phase: true,
   timeout: true,
+  totalTimeout: true,
   connectTimeout: true,
   attempts: true,
   retryOn: true,

@@ -1,8 +1,8 @@
 /**
  * A load balancer: a proxy for any protocol that spreads requests over backends and avoids those that fail.
  *
- * Guarantee: no request is lost while a healthy backend is reachable. An attempt that failed *definitely* (rejected, or
- * never connected) is retried on another backend, unless `retryOn` excludes it. After any other timeout or reset the
+ * Guarantee: no request is lost while a healthy backend is reachable. An attempt that failed *definitely* (rejected,
+ * refused or never connected) is retried on another backend, unless `retryOn` excludes it. After any other timeout or reset the
  * request may have taken effect, so it is retried only if its message is declared idempotent, or `retryOn` includes
  * timeouts. Otherwise the error goes to the caller. This follows `proxy_next_upstream` of nginx.
  *
@@ -41,8 +41,9 @@ import {
   type NodeRef,
   requireWith,
 } from '../../sim/internal.ts';
+import { definiteIfRefused } from '../../sim/world/call-error.ts';
 import { resultOf } from '../base/result-of.ts';
-import { BALANCER_RETRY_ON, isRepeatedOn, isRetriedOn, requireOp, type BalancerRetryOn } from '../base/retry-on.ts';
+import { RetryRules } from '../base/retry-on.ts';
 import { succeeds } from '../base/attempt.ts';
 import { affinity, type Affinity, type StickTable } from './affinity.ts';
 import { activeRules, freshBackend, isUsable, passiveRules } from './health.ts';
@@ -77,7 +78,7 @@ export interface LoadBalancerState<S> extends StaggerState {
 
 /**
  * Creates a load balancer that spreads requests over backends by a policy, runs health checks and retries failed
- * attempts on another backend. Counters: `forwarded`, `retried`, `ejected`, `panic`, `rebound`, `probes`, `takeovers`,
+ * attempts on another backend. Counters: `forwarded`, `retried`, `ejected`, `marked down`, `panic`, `rebound`, `probes`, `takeovers`,
  * `handshakes`, `resumptions`, `cached`.
  * @throws ConfigError if an option is invalid.
  */
@@ -137,9 +138,10 @@ class BalancerBehaviour<P, S> {
   private readonly options: LoadBalancerOptions<P, S>;
   private readonly identities: readonly BackendIdentity[];
   private readonly pools: readonly Pool[];
-  private readonly callOptions: CallOptions;
+  private readonly callOptions: CallOptions & { readonly timeout: Micros };
   private readonly attempts: number;
-  private readonly retryOn: BalancerRetryOn;
+  private readonly totalTimeout: Micros | undefined;
+  private readonly retries: RetryRules;
   private readonly idempotent: ReadonlySet<string>;
   private readonly affinity: Affinity | undefined;
   private readonly slowStart: SlowStart | undefined;
@@ -170,13 +172,14 @@ class BalancerBehaviour<P, S> {
     this.identities = backends.map(({ id }, index) => ({ index, id, weight: weights?.[index] ?? 1 }));
     this.pools = poolsOf(options);
     this.panic = panic;
-    const { timeout = '1s', connectTimeout } = options;
+    const { timeout = '1s', connectTimeout, totalTimeout } = options;
     this.callOptions = {
       timeout: parsePeriod(timeout, 'balancer.timeout'),
       ...(connectTimeout !== undefined && { connectTimeout: parsePeriod(connectTimeout, 'balancer.connectTimeout') }),
     };
     this.attempts = wholeNumber(attempts, 'balancer.attempts');
-    this.retryOn = oneOf(options.retryOn ?? 'errors', BALANCER_RETRY_ON, 'balancer.retryOn');
+    this.totalTimeout = totalTimeout === undefined ? undefined : parsePeriod(totalTimeout, 'balancer.totalTimeout');
+    this.retries = new RetryRules(options.retryOn ?? 'errors', 'balancer.retryOn');
     this.idempotent = idempotentOf(options);
     if (!Array.isArray(options.finalCodes ?? []))
       throw new ConfigError('balancer.finalCodes', options.finalCodes, 'a list of codes');
@@ -234,25 +237,37 @@ class BalancerBehaviour<P, S> {
       const sent = ctx.clock.monotonic;
       try {
         const backend = this.options.backends[chosen] as NodeRef;
-        const call = ctx.forward(backend, message, payload, this.callOptions);
+        const call = ctx.forward(backend, message, payload, this.optionsAt(request, sent));
         yield call;
         const reply = resultOf(call);
         this.ended(ctx, request.pool, chosen, sent, undefined);
         return this.affinity?.write === undefined ? reply : this.affinity.write(reply, backend.id);
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
+      } catch (thrown) {
+        if (!(thrown instanceof CallError)) throw thrown;
+        const error = definiteIfRefused(thrown);
         const isFinal = this.options.finalCodes?.includes(error.code) === true;
         this.ended(ctx, request.pool, chosen, sent, isFinal ? undefined : error);
         // An earlier attempt may have taken effect, although this one has not.
         request.error = request.error?.definite === false ? (indefinite(error) as CallError) : error;
         if (isFinal) throw request.error;
         request.tried.push(chosen);
-        const { retryOn } = this;
-        if (retryOn === 'timeouts' && this.idempotent.size === 0) requireOp(message, payload, error);
-        const isRepeatable = error.definite || this.idempotent.has(message) || isRepeatedOn(retryOn, error, payload);
-        if (!isRepeatable || !isRetriedOn(retryOn, error, payload) || !this.mayRetry(request, ctx)) throw request.error;
+        if (!this.isRetried(error, message, payload) || !this.mayRetry(request, ctx)) throw request.error;
       }
     }
+  }
+
+  /** Returns the options of an attempt, which ends with the request's `totalTimeout` at the latest. */
+  private optionsAt({ deadline }: Placed, now: Micros): CallOptions {
+    const { callOptions } = this;
+    if (deadline === undefined || deadline - now >= callOptions.timeout) return callOptions;
+    return { ...callOptions, timeout: deadline - now };
+  }
+
+  private isRetried(error: CallError, message: string, payload: unknown): boolean {
+    const { retries, idempotent } = this;
+    if (idempotent.has(message)) return retries.coversListed(error);
+    if (idempotent.size === 0) retries.requireOp(error, message, payload);
+    return retries.covers(error, message, payload);
   }
 
   private place(message: string, payload: unknown, ctx: Context<LoadBalancerState<S>>): Placed {
@@ -264,6 +279,7 @@ class BalancerBehaviour<P, S> {
       key: keyOf?.(message, payload) ?? '',
       session: this.affinity?.sessionOf?.(message, payload) ?? '',
       cookie: this.affinity?.cookie?.(message, payload),
+      deadline: this.totalTimeout === undefined ? undefined : ctx.clock.monotonic + this.totalTimeout,
       tried: [],
       error: undefined,
     };
@@ -277,7 +293,8 @@ class BalancerBehaviour<P, S> {
     return chosen;
   }
 
-  private mayRetry({ pool, tried }: Placed, ctx: Context<LoadBalancerState<S>>): boolean {
+  private mayRetry({ pool, tried, deadline }: Placed, ctx: Context<LoadBalancerState<S>>): boolean {
+    if (deadline !== undefined && ctx.clock.monotonic >= deadline) return false;
     if (tried.length >= Math.min(this.attempts, pool.members.length)) return false;
     const { backends, discovery } = this.options;
     const isUntried = (index: number): boolean => !tried.includes(index) && ctx.isEndpoint(backends[index] as NodeRef);
@@ -446,6 +463,7 @@ class BalancerBehaviour<P, S> {
       }
       state.down += healthy ? -1 : 1;
       assert(state.down >= 0 && state.down <= state.backends.length, '`down` counts the backends that are down');
+      if (!healthy) ctx.count('marked down');
       ctx.note(`${backend.id} is ${healthy ? 'up' : 'down'}`);
     });
   }
@@ -458,6 +476,8 @@ interface Placed {
   /** The session id, or `''` if there is none. */
   readonly session: string;
   readonly cookie: string | undefined;
+  /** The end of its `totalTimeout`, on the monotonic clock. */
+  readonly deadline: Micros | undefined;
   /** The backends on which this request has already failed. */
   readonly tried: number[];
   /** The failure of the last attempt. It is definite only if all were. */

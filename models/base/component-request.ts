@@ -22,6 +22,8 @@ export interface ComponentRequest extends ServiceRequest {
    * The fencing token of the lock that the caller holds. A store with fencing rejects the tokens of earlier holders.
    */
   readonly token?: number;
+  /** For a read, the time since its client last wrote the key, as a session cookie would tell. */
+  readonly sinceWrite?: Micros;
   /** For the write of a read-modify-write, the value that was read. */
   readonly previous?: unknown;
   /** Makes a write conditional: the store rejects it with `conflict` unless the key still has the value `previous`. */

@@ -8,4 +8,4 @@
  * @module orrery/models/base
  */
 export type { ComponentResponse, ComponentRequest, ComponentProtocol } from './component-request.ts';
-export type { RetryOn } from './retry-on.ts';
+export type { RetriedRequests, RetryCauses, RetryName, RetryOn } from './retry-on.ts';

@@ -1,7 +1,7 @@
 /** The upstream calls of a CDN cache: to a shield or the origin, with failover to a secondary origin. */
-import { CallError, ConfigError, oneOf, parsePeriod, wholeNumber } from '../../sim/internal.ts';
+import { CallError, ConfigError, parsePeriod, wholeNumber } from '../../sim/internal.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
-import { isRetriedOn, RETRY_ON, type RetryOn } from '../base/retry-on.ts';
+import { RetryRules, type RetryOn } from '../base/retry-on.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import {
   isSafe,
@@ -62,7 +62,7 @@ export const UPSTREAM_OPTIONS: OptionFields<UpstreamOptions> = {
 export class Upstreams {
   private readonly nodes: readonly NodeRef<UpstreamProtocol>[];
   private readonly attempts: number;
-  private readonly retryOn: RetryOn;
+  private readonly retries: RetryRules;
   private readonly finalCodes: readonly string[];
   private readonly timeout: Micros;
   private readonly asks: boolean;
@@ -79,7 +79,7 @@ export class Upstreams {
     this.asks = asks;
     this.finalCodes = finalCodes;
     this.attempts = wholeNumber(attempts, `${field}.attempts`);
-    this.retryOn = oneOf(retryOn, RETRY_ON, `${field}.retryOn`);
+    this.retries = new RetryRules(retryOn, `${field}.retryOn`);
     this.timeout = parsePeriod(timeout, `${field}.timeout`);
   }
 
@@ -94,7 +94,7 @@ export class Upstreams {
         failed = response;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
-        if (!isRetriedOn(this.retryOn, error, request) || this.finalCodes.includes(error.code)) break;
+        if (!this.retries.coversListed(error) || this.finalCodes.includes(error.code)) break;
       }
     }
     return failed;

@@ -56,7 +56,7 @@ export interface ClientOptions<P> {
    * Maps a response to the outcome and output in the history.
    * @defaultValue `ok`, with the response as the output.
    */
-  readonly outcome?: (reply: unknown, request: RequestOf<P>) => OperationOutcome;
+  readonly outcome?: (reply: unknown, request: RequestOf<P>, ctx?: Context<ClientState>) => OperationOutcome;
   /**
    * How to select among several targets. See `Routing`.
    * @defaultValue `'rotate'`

@@ -17,6 +17,8 @@ export interface ClientState extends RetriesInProgress {
   free: number[];
   /** The operations that are due but wait for a free connection. */
   backlog: ScheduledOperation[];
+  /** The time at which the last write of each key succeeded, if the requests state that. */
+  wroteAt?: Map<string, number>;
   /** The state of the arrival process, if it has any. */
   arrivals?: unknown;
   /** The state of the `TargetLocator`, if the client has one. */

@@ -457,7 +457,7 @@ class OperationRunner<P> {
     const { request, id, at } = operation;
     const target = operation.target as NodeRef<P>;
     if (this.targets.length > 1) learnTarget(this.options.routing, this.targets, ctx, target);
-    const { outcome, output } = this.options.outcome?.(reply, request) ?? { outcome: 'ok', output: reply };
+    const { outcome, output } = this.options.outcome?.(reply, request, ctx) ?? { outcome: 'ok', output: reply };
     this.endAttempt(ctx, operation);
     ctx.count(outcome);
     if (outcome === 'ok' && at >= this.warmUp) ctx.observe('latency', ctx.clock.monotonic - at);

@@ -71,6 +71,11 @@ export interface RequestMixOptions {
    * @defaultValue `false`: its output is `UNKNOWN_VALUE`.
    */
   readonly marksDeclinedReads?: boolean;
+  /**
+   * Whether a read states as `sinceWrite` how long ago this client's last write of its key succeeded.
+   * @defaultValue `false`
+   */
+  readonly remembersWrites?: boolean;
 }
 
 const OPTIONS: OptionFields<RequestMixOptions> = {
@@ -84,6 +89,7 @@ const OPTIONS: OptionFields<RequestMixOptions> = {
   shards: true,
   sharding: true,
   marksDeclinedReads: true,
+  remembersWrites: true,
 };
 
 /** Above this count, key names are generated when sampled instead of in advance. */
@@ -121,6 +127,8 @@ export function requestMix(options: RequestMixOptions = {}): RequestMix {
         op === 'write' ? { op, key, operation, value: operation } : { op, key, operation };
       if (priority !== undefined) payload = { ...payload, priority };
       if (endpointOf !== undefined) payload = { ...payload, endpoint: endpointOf(draws) };
+      const wroteAt = op === 'read' ? ctx.state.wroteAt?.get(key) : undefined;
+      if (wroteAt !== undefined) payload = { ...payload, sinceWrite: ctx.clock.monotonic - wroteAt };
       const request: RequestOf<ComponentProtocol> =
         op === 'read'
           ? { message: 'ask', payload, f: op, key }
@@ -129,7 +137,9 @@ export function requestMix(options: RequestMixOptions = {}): RequestMix {
     },
     // A read's value comes from the store at the end of the chain. Without a store it is undefined, and there is
     // nothing to check.
-    outcome(reply, { f }) {
+    outcome(reply, { f, key = '' }, ctx) {
+      if (options.remembersWrites === true && f === 'write')
+        ctx?.update((state) => void (state.wroteAt ??= new Map()).set(key, ctx.clock.monotonic));
       if (isDeclined(reply) && (f !== 'read' || options.marksDeclinedReads)) return { outcome: 'ok', output: DECLINED };
       return f === 'read' ? { outcome: 'ok', output: (reply as ComponentResponse).value } : { outcome: 'ok' };
     },

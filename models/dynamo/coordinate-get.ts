@@ -14,10 +14,12 @@ import { onCurrentRing } from './ring-plan.ts';
 import { gatherSpeculatively } from './speculative-read.ts';
 import { formatCell } from './dynamo-wording.ts';
 
-export const get = (key: string, settings: DynamoSettings, ctx: DynamoContext): Flow<Reading> =>
-  onCurrentRing(ctx, () => readQuorum(key, { ...settings, ...settings.forReads }, ctx));
+type IsKnown = (value: unknown) => boolean;
 
-function* readQuorum(key: string, settings: DynamoSettings, ctx: DynamoContext): Flow<Reading> {
+export const get = (key: string, settings: DynamoSettings, ctx: DynamoContext, isKnown?: IsKnown): Flow<Reading> =>
+  onCurrentRing(ctx, () => readQuorum(key, { ...settings, ...settings.forReads }, ctx, isKnown));
+
+function* readQuorum(key: string, settings: DynamoSettings, ctx: DynamoContext, isKnown?: IsKnown): Flow<Reading> {
   requireServing(ctx.state);
   const { targets } = targetsFor(key, settings, ctx);
   const nodes = targets.map(({ node }) => node);
@@ -34,7 +36,7 @@ function* readQuorum(key: string, settings: DynamoSettings, ctx: DynamoContext):
       )
     : gatherSpeculatively([{ nodes, needed }], fetch, settings, ctx, repair);
   if (settings.readRepair === 'blocking') yield* repairQuorum(key, answers, settings, ctx);
-  const { values, context } = settings.versioning.read(together(answers, settings));
+  const { values, context } = settings.versioning.read(together(answers, settings), isKnown);
   ctx.narrator?.say(
     `reads ${key} and finds ${answers.map(({ from, reply }) => `${formatCell(reply, settings)} on ${from}`).join(', ')}`,
   );

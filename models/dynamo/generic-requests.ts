@@ -12,6 +12,8 @@ import { spendServiceTime, type DynamoContext } from './dynamo-state.ts';
 export interface Written {
   readonly value: unknown;
   readonly at: Micros;
+  /** In a store with siblings, the true time at which the write began. No caller can have read it earlier. */
+  readonly storedAt?: Micros;
 }
 
 export const latestValue = ({ values }: Reading): unknown =>
@@ -23,9 +25,19 @@ export function responseOf({ self, state: { plan, ring } }: DynamoContext): Comp
   return { by: self.id, ...(version > 0 && { cluster: { version, members: ring.split(' ') } }) };
 }
 
-/** Reads the context for a write of `own`, and reports to checks which other values the write has seen. */
-function* readContext(key: string, own: unknown, settings: DynamoSettings, ctx: DynamoContext): Flow<unknown> {
-  const { values, context } = yield* get(key, settings, ctx);
+/**
+ * Returns the context that the caller had when it sent a write of `own`, and reports to checks which other values the write
+ * has seen. As in Dynamo and Riak, a request that arrives late therefore replaces no newer value.
+ */
+function* readContext(
+  key: string,
+  own: unknown,
+  sentAt: Micros,
+  settings: DynamoSettings,
+  ctx: DynamoContext,
+): Flow<unknown> {
+  const isKnown = (one: unknown): boolean => ((one as Written | null)?.storedAt ?? 0) <= sentAt;
+  const { values, context } = yield* get(key, settings, ctx, isKnown);
   for (const one of values as readonly (Written | null)[])
     if (one?.value !== own) ctx.announceMessage('read', JSON.stringify(one?.value), undefined, key);
   return context;
@@ -33,6 +45,7 @@ function* readContext(key: string, own: unknown, settings: DynamoSettings, ctx: 
 
 export function* ask(asked: ComponentRequest, settings: DynamoSettings, ctx: DynamoContext): Flow<ComponentResponse> {
   const { op, operation = newIdempotencyKey(ctx), key = operation, value = operation } = asked;
+  const { sentAt } = ctx;
   // A read that asks only some replicas costs time on those alone.
   if (op !== 'read' || settings.speculativeRetry === undefined) yield* spendServiceTime(settings, ctx);
   if (op === 'read') {
@@ -40,12 +53,14 @@ export function* ask(asked: ComponentRequest, settings: DynamoSettings, ctx: Dyn
     if (reading.values.length > 1) ctx.count('conflicts');
     return { ...responseOf(ctx), value: latestValue(reading) };
   }
-  const written: Written = { value, at: ctx.clock.wall };
-  // A timestamp needs no read, and stays the same if the put goes to a second coordinator.
-  const version =
-    settings.versioning.name === 'timestamps'
-      ? { context: null, writer: { actor: operation, at: written.at } }
-      : { context: yield* readContext(key, value, settings, ctx) };
-  yield* put({ key, value: written, ...version }, settings, ctx);
+  if (settings.versioning.name === 'timestamps') {
+    // A timestamp needs no read, and stays the same if the put goes to a second coordinator.
+    const at = ctx.clock.wall;
+    yield* put({ key, value: { value, at }, context: null, writer: { actor: operation, at } }, settings, ctx);
+  } else {
+    const at = ctx.clock.wall - (ctx.trueTime - sentAt);
+    const context = yield* readContext(key, value, sentAt, settings, ctx);
+    yield* put({ key, value: { value, at, storedAt: ctx.trueTime }, context }, settings, ctx);
+  }
   return responseOf(ctx);
 }

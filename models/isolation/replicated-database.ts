@@ -6,8 +6,9 @@
  * A replica rejects transactions with `not-primary`. It forwards `ask` to the primary, except for the reads that `readFrom` lets it serve
  * (replication/standby.ts).
  */
-import { checkOptions, ConfigError, copyOf, defineModel, reject } from '../../sim/internal.ts';
+import { checkOptions, ConfigError, copyOf, defineModel, oneOf, reject } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
+import type { ComponentRequest, ComponentResponse } from '../base/component-request.ts';
 import { ownEntriesDurable } from '../replication/election.ts';
 import { shipNew } from '../replication/log-shipping.ts';
 import { mustBePrimary, mustBeWritable, untilReadable, untilReplicated } from '../replication/primary-waits.ts';
@@ -65,6 +66,7 @@ export interface ReplicatedDatabaseOptions
       | 'maxWait'
       | 'readFrom'
       | 'applyTime'
+      | 'primaryAfterWrite'
       | 'lease'
       | 'electionTimeout'
       | 'replicaTimeout'
@@ -86,6 +88,12 @@ export interface ReplicatedDatabaseOptions
    * @defaultValue `'operator'`
    */
   readonly failover?: Exclude<FailoverPolicy, 'fenced'>;
+  /**
+   * With `semiSyncTimeout`, whether other clients see a commit only after a replica has it (`after-sync`, as in MySQL), or
+   * while it waits for one (`after-commit`, as in MariaDB). A failover can then undo what they have read.
+   * @defaultValue `'after-sync'`
+   */
+  readonly waitPoint?: 'after-sync' | 'after-commit';
 }
 
 const OPTIONS: OptionFields<ReplicatedDatabaseOptions> = {
@@ -99,6 +107,8 @@ const OPTIONS: OptionFields<ReplicatedDatabaseOptions> = {
   startsAtOnce: true,
   readFrom: true,
   applyTime: true,
+  primaryAfterWrite: true,
+  waitPoint: true,
   lease: true,
   electionTimeout: true,
   replicaTimeout: true,
@@ -141,11 +151,20 @@ export function replicatedDatabase(
     lag,
     onReplicaLoss,
   });
-  const manager = new TransactionExecutor(options, replicatedLog(settings), 'replicatedDatabase');
+  const waitPoint = oneOf(
+    options.waitPoint ?? 'after-sync',
+    ['after-sync', 'after-commit'],
+    'replicatedDatabase.waitPoint',
+  );
+  const hidesWaiting = settings.semiSyncTimeout !== undefined && waitPoint === 'after-sync';
+  const manager = new TransactionExecutor(options, replicatedLog(settings, hidesWaiting), 'replicatedDatabase');
   const replica = replicaHandlers(settings);
   const store = transactionHandlers(manager);
   const dispatch = requestDispatcher(settings, {
-    asPrimary: (asked, ctx) => manager.ask(asked, ctx as unknown as StoreContext),
+    asPrimary(asked, ctx) {
+      const served = manager.ask(asked, ctx as unknown as StoreContext);
+      return hidesWaiting && asked.op === 'read' ? withoutWaitingCommits(served, asked, ctx) : served;
+    },
     asReplica(asked, ctx) {
       const service = manager.endpointTimes.get(asked.endpoint);
       const own = service === undefined ? settings : { ...settings, service };
@@ -181,7 +200,22 @@ export function replicatedDatabase(
   });
 }
 
-function replicatedLog(settings: ReplicaSettings): CommitLog {
+/** Replaces the value of a read by the last committed one, if a later commit of its key still waits for a replica. */
+function* withoutWaitingCommits(
+  read: Flow<ComponentResponse>,
+  { operation = '', key = operation }: ComponentRequest,
+  ctx: ReplicaContext,
+): Flow<ComponentResponse> {
+  const response = yield* read;
+  const { log, commit, termStart } = ctx.state;
+  const visible = Math.max(commit, termStart);
+  const writesKey = (entry: LogEntry): boolean => rowsOf(entry).some(([written]) => written === key);
+  if (!log.slice(visible).some(writesKey)) return response;
+  const last = log.findLast((entry) => entry.index <= visible && writesKey(entry));
+  return { ...response, value: copyOf(new Map(last && rowsOf(last)).get(key) ?? null) };
+}
+
+function replicatedLog(settings: ReplicaSettings, hidesWaiting: boolean): CommitLog {
   return {
     admit(own, writes, ctx) {
       const state = own as ReplicatedDatabaseState;
@@ -194,12 +228,12 @@ function replicatedLog(settings: ReplicaSettings): CommitLog {
       const state = own as ReplicatedDatabaseState;
       shipNew(state, appendCommand(state, undefined, replicaOf(ctx), copyOf(rows)), settings, replicaOf(ctx));
     },
-    *durable(writes, own) {
+    *durable(writes, own, isPlainRead) {
       const ctx = replicaOf(own);
       const { term, log } = ctx.state;
       const index = log.length;
       // A reader may have seen commits that are still being replicated.
-      if (!writes) return yield* untilReadable(index, settings, ctx);
+      if (!writes) return yield* untilReadable(index, settings, ctx, hidesWaiting && !isPlainRead);
       yield* ownEntriesDurable(term, index, settings, ctx);
       yield* untilReplicated(term, index, settings, ctx);
     },

@@ -83,7 +83,7 @@ export interface CommitLog {
    */
   append(state: TransactionalStoreState, rows: Rows, ctx: StoreContext): void;
   /** Waits until everything appended so far is durable, so that the commit may be acknowledged. */
-  durable(writes: boolean, ctx: StoreContext): Flow;
+  durable(writes: boolean, ctx: StoreContext, isPlainRead: boolean): Flow;
 }
 
 /** The maximum number of attempts for an auto-commit request. */
@@ -256,12 +256,12 @@ export class TransactionExecutor {
   }
 
   /**
-   * Commits a transaction. With `isUpdate`, it counts as a write even if it changed no row because it repeats an
-   * earlier one.
+   * Commits a transaction. An `update` counts as a write even if it changed no row because it repeats an
+   * earlier one. A `plain read` is a generic request that takes no lock.
    */
-  *commit(asked: InTransaction, ctx: StoreContext, isUpdate = false): Flow<RowsResponse> {
+  *commit(asked: InTransaction, ctx: StoreContext, kind?: 'update' | 'plain read'): Flow<RowsResponse> {
     const own = numberOf(ctx.state, asked.transaction);
-    let writes = isUpdate;
+    let writes = kind === 'update';
     let written: string | undefined;
     const append = (state: TransactionalStoreState) => (rows: Rows) => {
       this.log.append(state, rows, ctx);
@@ -273,7 +273,7 @@ export class TransactionExecutor {
       const id = this.step(asked, own, (state, known) => this.table.commit(state.table, known, append(state)), ctx);
       if (isWaiting(ctx.state, id)) yield* this.wait(id, ctx);
       const answer = responseOf(ctx.state, id, asked);
-      yield* this.log.durable(writes, ctx);
+      yield* this.log.durable(writes, ctx, kind === 'plain read');
       ctx.count('committed');
       if (written !== undefined) ctx.narrator?.say(`acknowledges ${written}${ctx.narrator.forSender}`);
       return answer;
@@ -374,7 +374,7 @@ export class TransactionExecutor {
       try {
         if (op === 'read') {
           const { rows } = yield* this.execute(next(), { op: 'read', key }, ctx, true, deadline, time);
-          yield* this.commit(next(), ctx);
+          yield* this.commit(next(), ctx, asked.lockFor === undefined ? 'plain read' : undefined);
           return { by, value: rows[0]?.[1] ?? null };
         }
         const isNew =
@@ -388,7 +388,7 @@ export class TransactionExecutor {
           ctx.update((state) => this.abort(state, begun.transaction, ctx, 'the row has changed since it was read'));
           throw conflictOn(key, ctx);
         }
-        yield* this.commit(next(), ctx, true);
+        yield* this.commit(next(), ctx, 'update');
         return { by };
       } catch (error) {
         if (!(error instanceof CallError) || error.code !== 'aborted' || attempt === MAX_ATTEMPTS) throw error;

@@ -11,11 +11,13 @@ import {
   copyOf,
   defineModel,
   oneOf,
+  parsePeriod,
   reject,
   wholeNumber,
   checkMethods,
   type OptionFields,
   type Actor,
+  type Duration,
   type Micros,
   type NodeRef,
 } from '../../sim/internal.ts';
@@ -49,6 +51,11 @@ export interface LimitStoreOptions<S> {
    */
   readonly nodes?: readonly NodeRef[];
   /**
+   * The time for which the primary of `nodes` must be silent before the next node takes over.
+   * @defaultValue `'1s'`
+   */
+  readonly failover?: Duration;
+  /**
    * How to handle the counts lost in a crash: start from zero (`fresh`), or reject requests until they would have
    * expired (`wait`).
    * @defaultValue `'fresh'`
@@ -75,6 +82,7 @@ export interface LimitStoreOptions<S> {
 const LIMIT_STORE_OPTIONS: OptionFields<LimitStoreOptions<never>> = {
   policy: 'a policy, such as tokenBucket({ rate: 10 })',
   nodes: true,
+  failover: true,
   afterCrash: true,
   keys: true,
   clock: true,
@@ -108,7 +116,8 @@ export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreSt
   });
 
   const counter = counterOf(policy, keys, clock);
-  const replica = nodes && replicaHandlers<S, LimitStoreState<S>>(nodes, counter);
+  const failover = parsePeriod(options.failover ?? '1s', 'limitStore.failover');
+  const replica = nodes && replicaHandlers<S, LimitStoreState<S>>(nodes, counter, failover);
   return defineModel<LimitStoreState<S>, LimitStoreProtocol>({
     role: options.role ?? 'limit-store',
     vocabulary: { hidden: ['sweepAt'], messages: { admit: 'limit check[ for {key}]' } },

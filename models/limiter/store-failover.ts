@@ -1,11 +1,12 @@
 /**
  * Failover among the nodes of a `limitStore`. In epoch e, the primary is node e mod n. A gateway that cannot reach it
- * starts the next epoch, and a node that knows of a later epoch redirects the gateway.
+ * asks the primary of the next epoch. As with Redis Sentinel, that node takes over only after its own probes have failed
+ * for the failover time. A node that knows of a later epoch redirects the gateway.
  *
  * The primary replicates each admission asynchronously, so a failover can lose the latest counts. No quorum is needed:
  * each side of a partition gets a primary, and admits the whole limit. A restarted node first copies a peer's counts.
  */
-import { CallError, copyOf, ms, reject } from '../../sim/index.ts';
+import { CallError, copyOf, durationText, ms, reject } from '../../sim/index.ts';
 import type { Actor, Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { attempt } from '../base/attempt.ts';
 import type { CountedRequest } from './counting.ts';
@@ -15,6 +16,8 @@ export interface ReplicaState<S> {
   counts: Map<string, S>;
   epoch?: number;
   isLoading?: boolean;
+  /** Whether it is probing the primary, which a gateway could not reach. */
+  isProbing?: boolean;
   /** The lead of the primary's time over this node's own. The counts refer to the primary's time. */
   lead?: Micros;
   /** The time of the latest replicated admission. */
@@ -29,6 +32,8 @@ interface Stamp {
 interface ReplicaProtocol<S> {
   admit(request: CountedRequest): Decision;
   replicate(admission: CountedRequest & Stamp): void;
+  /** Returns the epoch. */
+  ping(request: Record<never, never>): number;
   snapshot(request: Record<never, never>): Stamp & { readonly counts: readonly (readonly [string, S])[] };
 }
 
@@ -39,11 +44,13 @@ export interface Counter<T> {
 }
 
 const SNAPSHOT_TIMEOUT = ms(500);
+const PROBE_INTERVAL = ms(500);
 
 /** Returns the handlers of one of `nodes`. */
 export function replicaHandlers<S, T extends ReplicaState<S>>(
   nodes: readonly NodeRef[],
   counter: Counter<T>,
+  failover: Micros,
 ): Required<Pick<Actor<T, ReplicaProtocol<S>>, 'start' | 'on'>> {
   const peersOf = ({ self }: Context<T>): readonly NodeRef<ReplicaProtocol<S>>[] =>
     nodes.filter(({ id }) => id !== self.id) as NodeRef<ReplicaProtocol<S>>[];
@@ -72,6 +79,36 @@ export function replicaHandlers<S, T extends ReplicaState<S>>(
     ctx.update((state) => void (state.isLoading = false));
   }
 
+  const primaryIn = (epoch: number): NodeRef<ReplicaProtocol<S>> =>
+    nodes[epoch % nodes.length] as NodeRef<ReplicaProtocol<S>>;
+
+  /** Returns the epoch of the first of `peers` that responds within the failover time. */
+  function* probe(peers: readonly NodeRef<ReplicaProtocol<S>>[], ctx: Context<T>): Flow<number | undefined> {
+    const deadline = ctx.clock.monotonic + failover;
+    while (ctx.clock.monotonic < deadline) {
+      const next = Math.min(deadline, ctx.clock.monotonic + PROBE_INTERVAL);
+      const timeout = next - ctx.clock.monotonic;
+      const epoch = yield* attempt(ctx.any(peers.map((peer) => ctx.call(peer, 'ping', {}, { timeout }))));
+      if (epoch !== undefined) return epoch;
+      yield* ctx.sleep(Math.max(0, next - ctx.clock.monotonic));
+    }
+    return undefined;
+  }
+
+  /** Starts the epoch `wanted`, unless the primary of `known` or one of the nodes between them responds. */
+  function* takeOver(known: number, wanted: number, ctx: Context<T>): Flow {
+    const ahead = Array.from({ length: (wanted - known) % nodes.length }, (_, i) => primaryIn(known + i));
+    const heard = yield* probe(ahead, ctx);
+    if (heard === undefined) {
+      ctx.count('takeovers');
+      ctx.note(`takes over the counters, because ${primaryIn(known).id} was silent for ${durationText(failover)}`);
+    }
+    ctx.update((state) => {
+      state.epoch = Math.max(state.epoch ?? 0, heard ?? wanted);
+      state.isProbing = false;
+    });
+  }
+
   return {
     start(state, ctx) {
       if (state.isLoading === true) ctx.spawn(load(ctx));
@@ -81,6 +118,11 @@ export function replicaHandlers<S, T extends ReplicaState<S>>(
         const { epoch = 0 } = request;
         const { epoch: known, now } = stampOf(state, ctx);
         if (epoch < known) throw reject('not-primary', `${ctx.self.id} knows of a later failover`, known);
+        if (primaryIn(known).id !== ctx.self.id) {
+          if (state.isProbing !== true) ctx.spawn(takeOver(known, epoch, ctx));
+          state.isProbing = true;
+          throw reject('not-ready', `${ctx.self.id} is a replica`);
+        }
         state.epoch = epoch;
         const decision = counter.admit(state, request, now);
         if (decision.admitted) for (const peer of peersOf(ctx)) ctx.send(peer, 'replicate', { ...request, epoch, now });
@@ -89,6 +131,7 @@ export function replicaHandlers<S, T extends ReplicaState<S>>(
       replicate(state, admission, ctx) {
         if (follow(state, admission, ctx)) counter.admit(state, admission, state.replicatedAt as Micros);
       },
+      ping: (state) => state.epoch ?? 0,
       snapshot: (state, _request, ctx) => ({ ...stampOf(state, ctx), counts: copyOf([...state.counts]) }),
     },
   };

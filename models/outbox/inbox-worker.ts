@@ -179,6 +179,7 @@ class Inbox {
         session: `${ctx.state.session}/${lane}`,
         wait: this.wait,
         ackTimeout: this.timeout,
+        extendEvery: this.work.extendEvery,
         process: (message) => this.handle(message, lane, ctx),
         onFailure: () => {
           ctx.count('failures');

@@ -19,6 +19,8 @@ export interface ConsumerLoop {
    * @defaultValue 200 ms
    */
   readonly ackTimeout?: Micros;
+  /** The interval at which the visibility timeout is restarted while a message is processed, if it is. */
+  readonly extendEvery?: Micros | undefined;
   /**
    * Returns whether to receive another message.
    * @defaultValue The loop never ends.
@@ -35,12 +37,23 @@ export interface ConsumerLoop {
 
 export type ProcessOutcome = 'done' | 'skipped' | 'failed';
 
+type LoopContext = Pick<Context, 'self' | 'call' | 'send' | 'race' | 'sleep' | 'state' | 'wait' | 'update' | 'signal'>;
+
+function* keepHidden(
+  { id, receipt }: Delivered,
+  { queue }: ConsumerLoop,
+  every: Micros,
+  ctx: LoopContext,
+): Flow<never> {
+  for (;;) {
+    yield* ctx.sleep(every);
+    ctx.send(queue, 'extend', { id, receipt });
+  }
+}
+
 /** Consumes messages one at a time. A consumer runs one such loop for each message that it processes concurrently. */
-export function* consume(
-  loop: ConsumerLoop,
-  ctx: Pick<Context, 'self' | 'call' | 'sleep' | 'state' | 'wait' | 'update' | 'signal'>,
-): Flow {
-  const { queue, session, wait, ackTimeout = ROUND_TRIP } = loop;
+export function* consume(loop: ConsumerLoop, ctx: LoopContext): Flow {
+  const { queue, session, wait, extendEvery, ackTimeout = ROUND_TRIP } = loop;
   for (let seq = 1; loop.isRunning?.() ?? true; seq++) {
     if (isStopped(ctx)) yield* untilStarted(ctx);
     changeActive(1, ctx);
@@ -49,7 +62,10 @@ export function* consume(
       const message = yield* ctx.call(queue, 'receive', request, { timeout: wait + ROUND_TRIP });
       if (message === undefined) continue;
       const { id, receipt } = message;
-      const outcome = yield* loop.process(message);
+      const job = loop.process(message);
+      const outcome = yield* extendEvery === undefined
+        ? job
+        : ctx.race([job, keepHidden(message, loop, extendEvery, ctx)]);
       if (outcome === 'done') yield* ctx.call(queue, 'acknowledge', { id, receipt }, { timeout: ackTimeout });
       if (outcome !== 'failed') continue;
     } catch (error) {

@@ -6,6 +6,7 @@ import {
   compile,
   ConfigError,
   parseDuration,
+  parsePeriod,
   reject,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -57,6 +58,11 @@ export interface JobOptions {
    */
   readonly grace?: Duration;
   /**
+   * The interval at which a job restarts the visibility timeout of its message.
+   * @defaultValue Never.
+   */
+  readonly extendEvery?: Duration;
+  /**
    * The versions that a `deployableWorker` can run, by name.
    * @defaultValue All versions behave the same.
    */
@@ -68,6 +74,7 @@ export const JOB_OPTIONS: OptionFields<JobOptions> = {
   errorRate: true,
   poison: true,
   grace: true,
+  extendEvery: true,
   versions: true,
 };
 
@@ -94,6 +101,7 @@ export const isPoison = (id: string, share: number): boolean => share > 0 && mur
 
 /** Holds configuration only, no simulation state. */
 export class JobWork {
+  readonly extendEvery: Micros | undefined;
   private readonly cost: Cost;
   private readonly versions: ReadonlyMap<string | undefined, Cost>;
   private readonly latency: Sampler | undefined;
@@ -102,7 +110,8 @@ export class JobWork {
 
   /** @throws ConfigError if an option is invalid. `where` is the prefix of the field name. */
   constructor(serviceTime: Distribution, options: JobOptions, where: string) {
-    const { latency, errorRate = 0, poison = 0, grace, versions = {} } = options;
+    const { latency, errorRate = 0, poison = 0, grace, extendEvery, versions = {} } = options;
+    this.extendEvery = extendEvery === undefined ? undefined : parsePeriod(extendEvery, `${where}.extendEvery`);
     this.cost = {
       serviceTime: compile(serviceTime, `${where}.serviceTime`),
       slowdown: 1,

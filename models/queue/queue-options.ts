@@ -92,6 +92,11 @@ export interface WorkQueueOptions {
    */
   readonly deduplication?: boolean;
   /**
+   * Whether it has the fault point `duplicate delivery`, at which an acknowledged message comes back, as in a standard SQS queue.
+   * @defaultValue `false`
+   */
+  readonly mayDuplicate?: boolean;
+  /**
    * The CPU time to enqueue, deliver or acknowledge a message.
    * @defaultValue No CPU time.
    */
@@ -112,6 +117,7 @@ const WORK_QUEUE_OPTIONS: OptionFields<WorkQueueOptions> = {
   fullWait: true,
   dedupeWindow: true,
   deduplication: 'true or false',
+  mayDuplicate: 'true or false',
   serviceTime: true,
 };
 
@@ -130,6 +136,7 @@ export interface Settings {
   readonly capacity: number;
   readonly dedupeWindow: number;
   readonly deduplication: boolean;
+  readonly mayDuplicate: boolean;
   readonly serviceTime: Sampler | undefined;
   readonly delay: QueueDelay;
 }
@@ -171,6 +178,7 @@ export function settingsOf(options: WorkQueueOptions): Settings {
     deadLetterQueue,
     priorities,
     ordered,
+    mayDuplicate: options.mayDuplicate ?? false,
     ...limits,
     delay: new QueueDelay(),
   };

@@ -199,7 +199,11 @@ class Worker {
     if (queue !== undefined) {
       const session = `${ctx.state.session}/${lane}`;
       const process = (message: Delivered): Flow<ProcessOutcome> => this.process(message, lane, ctx);
-      return yield* consume({ queue, session, wait: this.wait, isRunning, process, onFailure: pause }, ctx);
+      const { extendEvery } = this.work;
+      return yield* consume(
+        { queue, session, wait: this.wait, extendEvery, isRunning, process, onFailure: pause },
+        ctx,
+      );
     }
     while (isRunning()) {
       if (isStopped(ctx)) yield* untilStarted(ctx);

@@ -62,6 +62,7 @@ export type { MessageBody, PublishRequest, QueueProtocol, ReceiveRequest, WorkQu
 const ARRIVED = 'arrived';
 const FLUSHED = 'flushed';
 const ROOM = 'room';
+const DUPLICATE = 'duplicate delivery';
 const WALL_CLOCK_POLL = ms(100);
 
 /**
@@ -81,6 +82,7 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
   const settings = settingsOf(given);
   return defineModel<QueueState, QueueProtocol & QueueDepthProtocol>({
     role: 'broker',
+    ...(settings.mayDuplicate && { faultPoints: [DUPLICATE] }),
     vocabulary: {
       state: ['ready', 'inFlight', 'dead', 'finished', 'broken'],
       hidden: ['asks', 'sequence'],
@@ -375,7 +377,7 @@ function finish(
   state: QueueState,
   id: string,
   receipt: number,
-  { dedupeWindow, capacity }: Settings,
+  { dedupeWindow, capacity, mayDuplicate, maxAttempts, clock }: Settings,
   ctx: QueueContext,
 ): void {
   if (state.broken) throw reject('disk-failed');
@@ -383,6 +385,11 @@ function finish(
   const delivery = state.inFlight[id];
   const valid = delivery?.receipt ?? state.lapsed[id];
   if (valid !== receipt) throw reject('expired', `receipt ${receipt} of ${id} is not valid any more`);
+  if (mayDuplicate && delivery?.message.attempts === 1 && maxAttempts > 1 && ctx.faultPoint(DUPLICATE)) {
+    ctx.narrator?.say(`fails to delete a copy of ${nameOf(delivery.message)}, which its consumer has acknowledged`);
+    state.inFlight[id] = { ...delivery, visibleAt: ctx.clock[clock] };
+    return checkVisibilityIn(0, clock, ctx);
+  }
   journal(state, { event: 'finished', id }, ctx);
   ctx.narrator?.say(`deletes ${delivery ? nameOf(delivery.message) : id}, which its consumer has acknowledged`);
   const group = delivery?.message.group ?? '';

@@ -8,7 +8,7 @@ import { peerNamed, type Append, type Appended, type ReplicaSettings } from './r
 import { reachedBy } from './quorum-index.ts';
 import { becomeReplica, followTerm, NEVER_HEARD, onDisk, PROGRESS } from './replica-role.ts';
 import type { Progress, ReplicaContext, ReplicaState } from './replica-state.ts';
-import { replay } from './standby.ts';
+import { replay, replayLater } from './standby.ts';
 import { narrateCommit } from './replica-wording.ts';
 
 /** Returns the index of the last entry that is not held back by the replication lag. */
@@ -88,7 +88,10 @@ export function onAppend(state: ReplicaState, message: Append, settings: Replica
     return;
   }
   commitTo(state, Math.min(message.commit, matched));
-  if (settings.readFrom !== undefined) replay(state, { matched, known }, settings, ctx);
+  if (settings.readFrom !== undefined) {
+    if (settings.applyLag === 0) replay(state, { matched, known }, settings, ctx);
+    else ctx.spawn(replayLater(message.term, { matched, known }, settings, ctx));
+  }
   ctx.spawn(confirm(message, matched, settings, ctx));
 }
 

@@ -44,12 +44,19 @@ export function untilReplicated(term: number, index: number, settings: ReplicaSe
   });
 }
 
-/** Waits until the log is committed up to `index` and, in a group with in-sync members, until a read that arrives now cannot be stale. */
-export function untilReadable(index: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
+/**
+ * Waits until the log is committed up to `index` and, in a group with in-sync members, until a read that arrives now cannot
+ * be stale. Unless `needsCommit` is set, a commit that waits for a semi-synchronous replica does not stop the read.
+ */
+export function untilReadable(
+  index: number,
+  settings: ReplicaSettings,
+  ctx: ReplicaContext,
+  needsCommit = false,
+): Flow {
   const arrival = ctx.clock.monotonic;
-  // A commit that waits for a semi-synchronous replica must not stop all reads.
   const visible = (state: ReplicaState): number =>
-    settings.semiSyncTimeout === undefined ? state.commit : state.durable;
+    settings.semiSyncTimeout === undefined || needsCommit ? state.commit : state.durable;
   const isReadable = (state: ReplicaState): boolean =>
     visible(state) >= index && (state.inSync === undefined || heldLeaseAt(state, arrival, settings));
   return until(ctx, settings, ctx.state.term, false, isReadable);

@@ -196,8 +196,8 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
    */
   readonly serviceTime?: Distribution;
   /**
-   * The replication lag: how long the primary holds an entry before shipping it. A failover can lose the updates of
-   * this period. It requires `async` replication.
+   * The replication lag. An `async` primary holds each entry for this long, so a failover can lose the updates of this
+   * period. A synchronous replica confirms an entry at once, and applies it this much later.
    * @defaultValue `0`
    */
   readonly lag?: Duration;
@@ -240,6 +240,11 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
    */
   readonly applyTime?: Distribution;
   /**
+   * The primary serves each read whose `sinceWrite` is below this time, so that clients read their own writes.
+   * @defaultValue `0`
+   */
+  readonly primaryAfterWrite?: Duration;
+  /**
    * Whether to reject `ask` writes that carry the fencing token of an earlier lock holder. Tokens are replicated with the log.
    * @defaultValue `false`
    */
@@ -264,6 +269,7 @@ export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
   startsAtOnce: true,
   readFrom: true,
   applyTime: true,
+  primaryAfterWrite: true,
   dropExpired: true,
   fencing: true,
 };
@@ -280,7 +286,10 @@ export interface ReplicaSettings {
   readonly maxWait: Micros;
   readonly batch: number;
   readonly service: Sampler | undefined;
+  /** The delay before an entry is shipped, and before a replica applies it. */
   readonly lag: Micros;
+  readonly applyLag: Micros;
+  readonly primaryAfterWrite: Micros;
   readonly fetchesTail: boolean;
   readonly onReplicaLoss: 'wait' | 'continue' | 'read-only' | 'block';
   readonly semiSyncTimeout: Micros | undefined;
@@ -317,8 +326,6 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
     throw new ConfigError('primaryReplica.lease', lease, `less than electionTimeout (${electionTimeout})`);
   wholeNumber(batch, 'primaryReplica.batch');
   const lag = parseDuration(options.lag ?? 0, 'primaryReplica.lag');
-  if (lag > 0 && replication !== 'async')
-    throw new ConfigError('primaryReplica.lag', lag, "0, unless replication is 'async'");
   const { onReplicaLoss = 'wait' } = options;
   oneOf(onReplicaLoss, ['wait', 'continue', 'read-only', 'block'], 'primaryReplica.onReplicaLoss');
   if (onReplicaLoss !== 'wait' && failover !== 'operator')
@@ -354,7 +361,9 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
     maxWait: parseDuration(options.maxWait ?? '1s', 'primaryReplica.maxWait'),
     batch,
     service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'primaryReplica.serviceTime'),
-    lag,
+    lag: replication === 'async' ? lag : 0,
+    applyLag: replication === 'async' ? 0 : lag,
+    primaryAfterWrite: parseDuration(options.primaryAfterWrite ?? 0, 'primaryReplica.primaryAfterWrite'),
     fetchesTail: oneOf(options.lostTail ?? 'cut', ['cut', 'fetch'], 'primaryReplica.lostTail') === 'fetch',
     majority: Math.floor(nodes.length / 2) + 1,
   };

@@ -56,7 +56,7 @@ const logName = ({ nodes }: ReplicaSettings): string => nodes[0]?.id ?? '';
 
 /** Call it before the primary's commit index advances to `end`. */
 export function narrateCommit(
-  { log, commit, peers, termStart }: ReplicaState,
+  { log, commit, peers, termStart, semiSync }: ReplicaState,
   end: number,
   settings: ReplicaSettings,
   ctx: Narrated,
@@ -65,6 +65,8 @@ export function narrateCommit(
   const sentence = (write: string, index: number): string => {
     const holders = replicas.flatMap(([id, { matched }]) => (matched >= index ? id : []));
     if (holders.length > 0) return `commits ${write}, confirmed by ${holders.join(', ')}`;
+    if (semiSync?.isOff)
+      return `commits ${write} alone: its semi-sync timeout has expired, so it replicates asynchronously`;
     return `commits ${write}${replicas.length === 0 ? '' : ' before any replica has confirmed it'}`;
   };
   // After a restart, a primary commits the entries of earlier terms once more.

@@ -60,7 +60,8 @@ export function requestDispatcher(settings: ReplicaSettings, local: LocalHandler
   }
 
   return (request, ctx) => {
-    const { op, servedBy } = request;
+    const { op, servedBy, sinceWrite = Infinity } = request;
+    if (sinceWrite < settings.primaryAfterWrite) return onPrimary(request, ctx);
     if (op !== 'read' || (servedBy ?? readFrom) === 'primary') return onPrimary(request, ctx);
     return servedBy === undefined ? proxied(request, ctx) : onThisNode(request, ctx);
   };

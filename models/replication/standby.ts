@@ -27,10 +27,22 @@ const emptyStandby = (free: number): Standby => ({
   isApplying: false,
 });
 
-/** Applies the log up to `matched`. `known` is the length of the log before the append that is being handled. */
+interface Received {
+  readonly matched: number;
+  /** The length of the log before the append. */
+  readonly known: number;
+}
+
+/** Applies an append after the apply lag. If the term has ended by then, the appends of the next one cover its entries. */
+export function* replayLater(term: number, received: Received, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
+  yield* ctx.sleep(settings.applyLag);
+  if (ctx.state.term === term) ctx.update((state) => replay(state, received, settings, ctx));
+}
+
+/** Applies the log up to `matched`. */
 export function replay(
   state: ReplicaState,
-  { matched, known }: { readonly matched: number; readonly known: number },
+  { matched, known }: Received,
   { applyTime }: ReplicaSettings,
   ctx: ReplicaContext,
 ): void {

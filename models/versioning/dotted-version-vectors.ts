@@ -13,7 +13,7 @@
  */
 import { canonicalJson } from '../../sim/index.ts';
 import { advanced, compareVectors, joined, knows, type VersionVector } from './version-vector.ts';
-import type { Versioning } from './versioning.ts';
+import type { Reading, Versioning } from './versioning.ts';
 
 export interface DottedValue {
   readonly actor: string;
@@ -36,7 +36,7 @@ export function dottedVersionVectors(): Versioning<DottedCell, VersionVector> {
     name: 'dotted-version-vectors',
     keepsConcurrent: true,
     empty: NOTHING,
-    read: ({ seen, siblings }) => ({ values: siblings.map(({ value }) => value), context: seen }),
+    read,
     write(cell, value, context, { actor }) {
       const known = joined(cell.seen, context);
       const seen = advanced(known, actor);
@@ -48,6 +48,15 @@ export function dottedVersionVectors(): Versioning<DottedCell, VersionVector> {
     // The version vector alone determines which values are superseded.
     textOf: ({ seen }) => canonicalJson(seen),
   };
+}
+
+function read({ seen, siblings }: DottedCell, isKnown?: (value: unknown) => boolean): Reading<VersionVector> {
+  let context = seen;
+  // A vector cannot leave out a dot without the later ones of its actor.
+  for (const dot of siblings)
+    if (isKnown?.(dot.value) === false && isSeen(dot, context)) context = { ...context, [dot.actor]: dot.counter - 1 };
+  const known = context === seen ? siblings : siblings.filter((dot) => isSeen(dot, context));
+  return { values: known.map(({ value }) => value), context };
 }
 
 /** Merges two cells. A sibling survives if the other cell also has it or has never seen its dot. */

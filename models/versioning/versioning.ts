@@ -39,7 +39,8 @@ export interface Versioning<Cell = unknown, Context = unknown> {
   readonly keepsConcurrent: boolean;
   /** The cell of a key that was never written. */
   readonly empty: Cell;
-  read(cell: Cell): Reading<Context>;
+  /** A policy that keeps siblings can leave those out that `isKnown` rejects, so that a write does not replace them. */
+  read(cell: Cell, isKnown?: (value: unknown) => boolean): Reading<Context>;
   /**
    * Returns the cell after a write by a client that had read `context`, or undefined if the policy rejects the write.
    */

@@ -181,6 +181,7 @@ export function explanationSections(
     rowSection('Evidence', evidenceLines(result, verdict)),
     plainSection('Prepared rows', listBlock('prepared', preparedRowTexts(result))),
     faultSection(entry),
+    plainSection('Defaults', listBlock('default', result.defaults ?? [])),
   ];
   if (experimentOf(verdict) !== undefined) return causes;
   const hasOutput = result.evidence?.events.some(({ kind }) => kind === 'output' || kind === 'exit');

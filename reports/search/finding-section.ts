@@ -34,6 +34,7 @@ import {
 } from './finding-text.ts';
 import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
 import { acceptanceOf } from './known-texts.ts';
+import { outageBlock } from './outage-texts.ts';
 import { regressionOf } from './regression-text.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import type { GroupEntry } from './failure-groups.ts';
@@ -88,7 +89,9 @@ function findingSection(group: GroupEntry, isFull: boolean, search: SearchEntry)
       listBlock('prepared', preparedRowTexts(finding.repro)),
       joinedBlock('also in', finding.experiment?.otherRoutes ?? []),
       joinedBlock('new data', finding.experiment?.newData ?? []),
+      outageBlock(finding, summary, example.isDesign),
       ...details(listBlock('recovery', recoveryText(finding))),
+      ...details(listBlock('default', finding.defaults ?? [])),
       literalBlock('replay', replayCommand),
       verboseOnly(literalBlock('retest', example.retestCommand)),
       verboseOnly(literalBlock('remedy', example.remediesCommand)),

@@ -193,7 +193,8 @@ const rankOf = ({ code = '' }: UndecidedReason): number => Number(MINOR_REASONS.
  */
 function reasonTexts(reasons: readonly UndecidedReason[] = [], gaps: boolean, unit = 'schedule'): string[] {
   const chosen = reasons
-    .filter(({ isGap = false }) => isGap === gaps)
+    // The limit of the SLOs has a line of its own.
+    .filter(({ isGap = false, code }) => isGap === gaps && code !== 'several-failures')
     .toSorted((a, b) => rankOf(a) - rankOf(b) || b.runs - a.runs);
   const texts = chosen.map(({ text, runs }) =>
     gaps

@@ -39,6 +39,7 @@ import {
 } from './finding-text.ts';
 import { gapLine, gapTexts } from './gap-texts.ts';
 import { hasOccurred, knownName, knownOccurrence, knownRemarks, narrowingOf } from './known-texts.ts';
+import { outageSections, sloLimitTexts } from './outage-texts.ts';
 import { excludedFaults } from './restriction-texts.ts';
 import { assumptionsText } from './timing-texts.ts';
 import { exampleSections, toleranceSection } from './tolerance-report.ts';
@@ -78,6 +79,7 @@ export function searchReport(entry: SearchEntry): Report {
         ),
       ),
       ...experimentSections(summary),
+      ...outageSections(summary),
       ...totalSections(entry, outline, overview.checks),
       ...coverageSections(summary),
       runSection(summary),
@@ -264,6 +266,7 @@ function totalSections(entry: SearchEntry, outline: Outline, checks: readonly Ch
       Object.entries(coverage.allowed ?? {}).map(([text, count]) => `${text} (${counted(count, 'time')})`),
     ),
     joinedBlock('never reached', summary.gaps.sometimes),
+    listBlock('SLOs judged', sloLimitTexts(summary)),
     listBlock('assumed', assumptionsText(summary)),
     searchGapBlock(outline),
     ...gapBlocks(summary, status),

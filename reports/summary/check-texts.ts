@@ -2,11 +2,12 @@
 import { typeAndScope } from '../../sim/base/check-type.ts';
 import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
 import { grouped, length, withUnits } from '../../explain/base/quantity.ts';
+import { outageText } from './outage-text.ts';
 import { number, percent } from './tables.ts';
 
 type CheckResult = Pick<
   Verdict,
-  'check' | 'scope' | 'status' | 'message' | 'measured' | 'pending' | 'scopes' | 'components'
+  'check' | 'scope' | 'status' | 'message' | 'measured' | 'pending' | 'scopes' | 'components' | 'outage'
 >;
 
 /** Returns `recovery time: 25 s (required ≤ 2 s)`. It leaves out a metric that has the name of the check. */
@@ -89,6 +90,7 @@ export function checkTexts(verdict: CheckResult, sentence = verdict.message): re
   const isNamed = components.length === 0 || typeAndScope(verdict).scope === components.join(', ');
   return [
     ...results.filter((text) => text !== ''),
+    ...(verdict.outage === undefined ? [] : [outageText(verdict.outage)]),
     ...(pending > 0 && !isPendingStated ? [`${grouped(pending)} still pending at the end`] : []),
     ...(isNamed ? [] : [`evaluated: ${components.join(', ')}`]),
   ];

@@ -7,6 +7,8 @@ export interface WarningExample {
   /** The components, beside the clients `users`, who send 20 writes per second to `api`. */
   readonly components: readonly string[];
   readonly faults?: string;
+  /** @defaultValue `10s` */
+  readonly duration?: string;
   /** @defaultValue `availability: 90%` */
   readonly checks?: string;
   /** A part of the design, and its replacement. */
@@ -67,16 +69,18 @@ const GAPS: readonly WarningExample[] = [
     fix: ['[20/s, 0/s from 3s]', '20/s'],
   },
   {
-    code: 'optimistic-default',
-    meaning:
-      'A check is violated when the run is repeated without an [optimistic default](yaml-behaviour.md#optimistic-defaults). Or an `sqs` queue has deduplicated for longer than SQS does.',
+    code: 'product-limit',
+    meaning: 'An `sqs` FIFO queue has deduplicated a request for longer than the 5 minutes that SQS does.',
     components: [
-      'api: { type: load balancer, calls: web }',
-      'web: { type: server, instances: 3, error rate: 20% }',
-      'readers: { type: clients, rate: 20/s, calls: api }',
+      'api: { type: server }',
+      'orders: { type: sqs, ordered: yes }',
+      'packers: { type: workers, queue: orders }',
+      'shop: { type: clients, rate: 5/s, reads: 0%, until: 3s, calls: { orders: { timeout: 1s, retries: 1, backoff: 6m } } }',
     ],
-    checks: 'availability: 90% for readers',
-    fix: ['type: load balancer', 'type: load balancer, retry on: read errors'],
+    duration: '7m',
+    faults: '{ clog: orders -> shop, at: 1s, for: 3s }',
+    checks: 'messages: never lost',
+    fix: ['backoff: 6m', 'backoff: 1m'],
   },
   {
     code: 'ineffective-setting',
@@ -141,7 +145,7 @@ const ADVICE: readonly WarningExample[] = [
     meaning:
       'A component answers no call at the end of the run, and a fallback or a cache hides that. During a fault that never heals, an `optional` call or a fallback to another component gives no warning.',
     components: [
-      'api: { type: server, calls: { main: { fallback: spare, circuit breaker: opens after 3 failures for 10m } } }',
+      'api: { type: server, calls: { main: { timeout: 1s, fallback: spare, circuit breaker: opens after 3 failures for 10m } } }',
       'main: { type: server }',
       'spare: { type: server }',
     ],
@@ -221,10 +225,15 @@ export const WARNING_EXAMPLES: Readonly<Record<string, readonly WarningExample[]
   Advice: ADVICE,
 };
 
-export const designText = ({ components, faults, checks = 'availability: 90%' }: WarningExample): string =>
+export const designText = ({
+  components,
+  faults,
+  duration = '10s',
+  checks = 'availability: 90%',
+}: WarningExample): string =>
   [
     'question: Does it work?',
-    'duration: 10s',
+    `duration: ${duration}`,
     'components:',
     ...['users: { type: clients, rate: 20/s, reads: 0%, calls: api }', ...components].map((line) => `  ${line}`),
     ...(faults === undefined ? [] : [`faults: [${faults}]`]),

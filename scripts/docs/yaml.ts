@@ -99,8 +99,10 @@ function valueForm(one: Field): string {
   return keywords.length === 0 || one.type === yesOrNo ? base : `${base}; or ${codeList(keywords)}`;
 }
 
-const defaultCell = (one: Field): string =>
-  one.default === undefined ? (one.absent ?? 'required') : code(one.default);
+function defaultCell(one: Field): string {
+  const value = one.default === undefined ? (one.absent ?? 'required') : code(one.default);
+  return one.source === undefined ? value : `${value} (${one.source})`;
+}
 
 const fieldRow = (one: Field): Row => [code(one.name), valueForm(one), defaultCell(one), one.description];
 

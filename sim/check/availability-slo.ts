@@ -28,6 +28,7 @@ import {
 import type { Measurement, Verdict } from './core/verdict.ts';
 import { inSteadyState } from './steady-state/in-steady-state.ts';
 import { SloBreach } from './core/slo-breach.ts';
+import { withOutage } from './core/slo-outage.ts';
 import { SloCourse } from './core/slo-course.ts';
 
 /** The options of `availabilitySlo`. */
@@ -215,12 +216,13 @@ function evaluate(objective: Objective, folded: Folded<Outcomes>, view: RunView)
   if (isAvailability ? reaches(value, threshold, exclusive) : reaches(threshold, value, exclusive))
     return inSteadyState(view, { ...base, status: 'held', message }, folded.sink.course, { budget });
   const sentence = `${message}; the SLO is ${goal}${windowText(window)}`;
-  const { at, examples } = citeOnset(folded.sink.windows ?? folded.sink.breach, budget, view);
+  const requests = folded.sink.windows ?? folded.sink.breach;
+  const { at, examples } = citeOnset(requests, budget, view);
   const witness = {
     sentence,
     at,
     operations: examples.map(({ id }) => id),
     facts: { errors, requests: total, ...firstErrorOf(examples) },
   };
-  return { ...base, status: 'violated', message: sentence, witness };
+  return withOutage({ ...base, status: 'violated', message: sentence, witness }, requests, budget, view);
 }

@@ -126,8 +126,9 @@ type ScopeVerdict = NonNullable<Verdict['scopes']>[number];
  * Returns the distance between a measurement and its threshold, positive if the check passes. The scope with the
  * smallest margin is the one reported.
  */
-function marginOf({ measured }: Verdict): number {
-  if (measured === undefined) return 0;
+function marginOf({ measured, outage }: Verdict): number {
+  // An accepted outage has no measurement.
+  if (measured === undefined) return -(outage?.lengthUs ?? 0);
   const { value, comparison, threshold } = measured;
   if (value === null) return -Number.MAX_VALUE;
   return comparison === '<=' ? threshold - value : value - threshold;

@@ -28,6 +28,7 @@ import {
 import type { Verdict } from './core/verdict.ts';
 import { inSteadyState } from './steady-state/in-steady-state.ts';
 import { SloBreach } from './core/slo-breach.ts';
+import { withOutage } from './core/slo-outage.ts';
 import { SloCourse } from './core/slo-course.ts';
 
 /** The default title of the latency check. Pass it to `violates` to expect a violation. */
@@ -179,12 +180,13 @@ function evaluate(target: Target, folded: Folded<LateRequests>, view: RunView): 
   // The percentiles of a summary leave out failed requests, so they can all be below the limit.
   const causes = failed === 0 && view.measures === undefined ? '' : ` (${failed} failed, ${late - failed} too slow)`;
   const sentence = `${message}${causes}; the SLO is ${percentText(share)}${windowText(window)}`;
-  const { at, examples } = citeOnset(folded.sink.windows ?? folded.sink.breach, 1 - share, view);
+  const counted = folded.sink.windows ?? folded.sink.breach;
+  const { at, examples } = citeOnset(counted, 1 - share, view);
   const witness = {
     sentence,
     at,
     operations: examples.map(({ id }) => id),
     facts: { late, requests, share: reached, ...firstErrorOf(examples) },
   };
-  return { ...base, status: 'violated', message: sentence, measured, witness };
+  return withOutage({ ...base, status: 'violated', message: sentence, measured, witness }, counted, 1 - share, view);
 }

@@ -33,8 +33,7 @@ export function withProgress(scenario: Scenario, perform: (scenario: Scenario) =
       findings = [];
       const finish = audit.begin(view);
       return (verdicts) => {
-        // The warnings that a scan shows need no second run.
-        const found = finish(verdicts, () => []);
+        const found = finish(verdicts);
         findings.push(found);
         return found;
       };

@@ -5,7 +5,7 @@
  * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A
  * component is a single point of failure if a class of a client group's requests, or of the work that they owe, is down
  * during the second half of the fault, when a failover has had time to complete. The scan also reports lost data.
- * Clients, operators, embedded load balancers and hosted nodes are never faulted.
+ * Clients, operators, embedded load balancers, managed services and hosted nodes are never faulted.
  */
 import { countBelow } from '../base/binary-search.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -195,7 +195,9 @@ const violatedIn = ({ verdicts }: RunResult): string[] =>
 /** Returns the faults to try for each component and for each shared resource. */
 export function singleFaults(scenario: Scenario, { params, clients, shared }: BaselineRun): readonly InjectedFault[] {
   const { nodes } = topologyOf(scenario, params);
-  const parts = nodes.filter(({ id, role, isHosted }) => !clients.includes(id) && !isHosted && !isExemptRole(role));
+  const parts = nodes.filter(
+    ({ id, role, isHosted, isManaged }) => !clients.includes(id) && !isHosted && !isManaged && !isExemptRole(role),
+  );
   return [
     ...parts.flatMap(({ id }) => faultsAt([id])),
     ...sharedResourceFaults(parts, nodes),

@@ -64,7 +64,7 @@ const PAGE_ERROR = /: an uncaught error$/;
 /** Returns an entry of orrery.known.yaml with the code and subject that its diagnostic has today. */
 export function migrateAccepted<T extends Pick<Warning, 'code' | 'subject'>>(entry: T): T {
   const { code, subject } = entry;
-  if (code === 'hidden-duplicates') return { ...entry, code: 'optimistic-default' };
+  if (code === 'hidden-duplicates' || code === 'optimistic-default') return { ...entry, code: 'product-limit' };
   const isOfPage = code === 'async-api' && PAGE_ERROR.test(subject);
   return isOfPage ? { ...entry, code: 'page-error', subject: subject.replace(PAGE_ERROR, '') } : entry;
 }

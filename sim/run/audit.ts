@@ -2,7 +2,7 @@
 import type { Micros } from '../base/time.ts';
 import type { Warning } from '../base/diagnostics/warning.ts';
 import type { RunView } from '../check/core/check.ts';
-import type { Rerun, Verdict } from '../check/core/verdict.ts';
+import type { Verdict } from '../check/core/verdict.ts';
 import type { Sample } from '../check/core/service-level.ts';
 import type { RequestClass } from '../history/request-classes.ts';
 
@@ -61,6 +61,8 @@ export interface Staleness {
 export interface AuditFindings {
   /** @internal */
   readonly staleness?: readonly Staleness[];
+  /** @internal See `RunResult.defaults`. */
+  readonly defaults?: readonly string[];
   /** A weak-point scan reads it. It is not part of the result. */
   readonly progress?: () => readonly WorkProgress[];
   /** A string is a warning with the code `custom`. */
@@ -78,7 +80,7 @@ export interface Audit {
    */
   readonly followsWork?: true;
   /** Called before the run. The returned function is called after it, with the verdicts of the checks. */
-  begin(view: RunView): (verdicts: readonly Verdict[], rerun: Rerun) => AuditFindings;
+  begin(view: RunView): (verdicts: readonly Verdict[]) => AuditFindings;
 }
 
 export const runsInSearch = ({ recordsMetrics, followsWork }: Audit): boolean => recordsMetrics ?? followsWork ?? false;

@@ -7,7 +7,7 @@ import { asWarning } from '../base/diagnostics/warning.ts';
 import { exerciseIn, routeWarningsIn } from '../check/core/default-checks.ts';
 import type { CheckRunner } from '../check/core/check-runner.ts';
 import type { Check } from '../check/core/check.ts';
-import type { Rerun, Verdict } from '../check/core/verdict.ts';
+import type { Verdict } from '../check/core/verdict.ts';
 import { nodeOutcome, printedBy } from './outcomes.ts';
 import type { Audit } from './audit.ts';
 import { listComponents } from './components.ts';
@@ -58,13 +58,7 @@ export interface Finished {
   readonly trace?: Trace | undefined;
 }
 
-export function conclude(
-  scenario: Scenario,
-  world: World,
-  options: RunOptions,
-  run: Finished,
-  rerun: Rerun,
-): RunResult {
+export function conclude(scenario: Scenario, world: World, options: RunOptions, run: Finished): RunResult {
   const { params, planned, faults, injector, healed, verdicts, engine, trace } = run;
   const { sent, duplicated, delivered, dropped, inFlight } = world.network;
   keepCost(world, engine);
@@ -72,9 +66,10 @@ export function conclude(
   if (!run.isAborted) measureNodeMetrics(world);
   const measured = world.metrics.toJSON();
   if (!run.isAborted) assertConserved(world, measured);
-  const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts, rerun)) ?? []);
+  const findings = guarded('audits', () => run.audits?.map((finish) => finish(verdicts)) ?? []);
   const ledger = findings.flatMap((one) => one.ledger ?? []);
   const staleness = findings.flatMap((one) => one.staleness ?? []);
+  const defaults = findings.flatMap((one) => one.defaults ?? []);
   const diagnostics = [
     ...guarded('warnings', () => scenarioWarnings(scenario, params)),
     ...(run.isAborted ? [] : warningsOf(world)),
@@ -102,6 +97,7 @@ export function conclude(
     ...answerOf(scenario, world, judged),
     ...(ledger.length === 0 ? {} : { ledger }),
     ...(staleness.length > 0 && { staleness }),
+    ...(defaults.length > 0 && { defaults }),
     nodes: world.nodes.map(nodeOutcome),
     components: listComponents(world.nodes),
     phases: injector.sightings.all,

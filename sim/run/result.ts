@@ -217,6 +217,8 @@ export interface RunResult extends Lesson {
   readonly ledger?: readonly LedgerRow[];
   /** The stale reads and lagging replicas of a design. Absent if there are none. */
   readonly staleness?: readonly Staleness[];
+  /** The timeouts and failover times that a violated design leaves at their defaults, and that wait for a component with a fault. */
+  readonly defaults?: readonly string[];
   /** All warnings of the run, after `--strict` and the accepted ones. The command line adds it. */
   readonly review?: WarningReview;
   /** The advice, and the violations and gaps that the project accepts. Each has a stable `code`. */

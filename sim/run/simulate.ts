@@ -10,7 +10,7 @@ import { applicableChecks, checksUnder, skippedChecks } from '../check/core/appl
 import type { Check, FaultlessRun } from '../check/core/check.ts';
 import { unobservedIn } from '../check/core/default-checks.ts';
 import { notEvaluated, withDefaultFields } from '../check/core/not-evaluated.ts';
-import type { Rerun, Verdict } from '../check/core/verdict.ts';
+import type { Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
 import { applyVerdictRules } from './verdict-rules.ts';
 import { faultOutcome } from './outcomes.ts';
@@ -38,7 +38,7 @@ import { beginActionLog, type ActionLog } from './lasting-state.ts';
 import { hangGuardOf } from './hangs/hang-guard.ts';
 import { conclude, statusOf, type Finished } from './conclude.ts';
 import type { Fault } from '../faults/core/fault.ts';
-import { baselineRun, reviewed, rerunOf, type ChangedRun, type Run } from './rerun.ts';
+import { baselineRun, reviewed, rerunOf, type Run } from './rerun.ts';
 import type { RunOptions } from './run-options.ts';
 import { confirmResult } from './continuation.ts';
 import { play } from './play.ts';
@@ -217,7 +217,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     ...recovery.diagnostics(verdicts, { ...evidence, readers, rerun }),
   ];
   const concluded = { ...ended, faults, notApplicable, verdicts, diagnostics };
-  const result = conclude(scenario, world, options, concluded, rerunForAudits(world, options, ended, rerun));
+  const result = conclude(scenario, world, options, concluded);
   const warned = withActorWarnings(result, world);
   return world.isScreening && showsNoText(warned) ? warned : (world.mask?.(warned) ?? warned);
 }
@@ -249,13 +249,5 @@ function evaluateAborted(scenario: Scenario, world: World, options: RunOptions, 
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
   const aborted = { faults, verdicts: [own, ...others], notApplicable: [], audits: [], isAborted: true };
   // An aborted run has no audits.
-  return conclude(scenario, world, options, { ...ended, ...aborted }, () => []);
+  return conclude(scenario, world, options, { ...ended, ...aborted });
 }
-
-/** A gap that generated faults have opened must not leave a search undecided. */
-const rerunForAudits =
-  ({ skippedReruns }: World, { reruns }: RunOptions, { planned, hasOwnFaults }: Ended, rerun: ChangedRun): Rerun =>
-  (params) => {
-    const isAllowed = skippedReruns === undefined && reruns !== false && (planned.length === 0 || hasOwnFaults());
-    return isAllowed ? (rerun({ params })?.verdicts ?? []) : [];
-  };

@@ -61,6 +61,13 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
   return withIdleWorld(scenario.seed, (world) => nemesisIn(world, scenario, params));
 }
 
+const componentTraitsOf = ({ name, hostedBy, isManaged, hasPrimary }: NonNullable<Node['component']>) => ({
+  component: name,
+  ...(hostedBy !== undefined && { isHosted: true as const }),
+  ...(isManaged === true && { isManaged: true as const }),
+  ...(hasPrimary === true && { hasPrimary: true as const }),
+});
+
 function targetOf(
   { id, role, zone, region, actor, component, throttles }: Node,
   world: World,
@@ -73,8 +80,7 @@ function targetOf(
     role,
     zone,
     region,
-    ...(component && { component: component.name }),
-    ...(component?.hostedBy !== undefined && { isHosted: true as const }),
+    ...(component && componentTraitsOf(component)),
     ...(versions === undefined ? {} : { versions }),
     ...(process && { hasProcess: true as const }),
     ...(!process && world.topology.hasStreams && { hasStreams: true as const }),

@@ -11,7 +11,7 @@
  * does so only when the caller next sends or retransmits on that connection.
  */
 import { s } from '../base/time.ts';
-import { connectionReset } from './call-error.ts';
+import { connectionRefused, connectionReset, type CallError } from './call-error.ts';
 import { CallOp, Response } from './call.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import { EventKind } from './event-kind.ts';
@@ -24,8 +24,6 @@ import type { World } from './world.ts';
 /** A connection is reset after this long without progress. */
 export const RESET_AFTER = s(15);
 const RESET_SIZE_BYTES = 64;
-
-const resetOf = (call: CallOp, why: string): Response => new Response(call, false, connectionReset(why));
 
 const isStream = (world: World, from: Node, to: Node): boolean =>
   world.network.link(from, to).law.transport === 'stream';
@@ -66,7 +64,8 @@ export function giveUpStreamsOf(world: World, node: Node): void {
 export function refuseConnection(world: World, call: CallOp, node: Node): void {
   const caller = call.callerNode as Node;
   if (!isStream(world, caller, node) || node.status === 'gone' || caller === node) return;
-  if (!isSilentTo(node, caller)) return notifyCaller(world, call, node, `${node.id} is ${node.status}`);
+  if (!isSilentTo(node, caller))
+    return notifyCaller(world, call, node, connectionRefused(`${node.id} is ${node.status}`));
   resetAfterBoot(world, call, node);
   if (call.timeout <= RESET_AFTER) return;
   // No machine acknowledges the request, so the caller's machine gives up, as it does in a partition.
@@ -84,7 +83,7 @@ export const isSilentTo = (node: Node, peer: Node): boolean =>
 function resetAfterBoot(world: World, call: CallOp, node: Node): void {
   node.silence?.add({
     isOpen: () => call.waiting && call.life === (call.callerNode as Node).life,
-    reset: () => notifyCaller(world, call, node, `${node.id} has rebooted`),
+    reset: () => notifyCaller(world, call, node, connectionReset(`${node.id} has rebooted`)),
   });
 }
 
@@ -93,7 +92,7 @@ export function hangUp(world: World, call: CallOp, node: Node): void {
   const caller = call.callerNode as Node;
   if (!isStream(world, caller, node)) return;
   if (isSilentTo(node, caller)) resetAfterBoot(world, call, node);
-  else notifyCaller(world, call, node, `${node.id} crashed`);
+  else notifyCaller(world, call, node, connectionReset(`${node.id} crashed`));
 }
 
 /** Fails a call locally, without network latency. A paused caller sees the failure when it resumes. */
@@ -103,14 +102,29 @@ function notifyOwnMachine(world: World, call: CallOp, why: string): void {
   if (caller.status === 'paused') {
     // Deliver it as a message, which is held until the node resumes.
     world.network.sent++;
-    world.queue.push(world.now, EventKind.response, caller.index, 0, call.to.index, 0, resetOf(call, why));
+    world.queue.push(
+      world.now,
+      EventKind.response,
+      caller.index,
+      0,
+      call.to.index,
+      0,
+      new Response(call, false, connectionReset(why)),
+    );
   } else call.answered(false, connectionReset(why));
 }
 
 /** Sends a reset from the peer's machine. The caller sees it after one network latency. */
-function notifyCaller(world: World, call: CallOp, node: Node, why: string): void {
+function notifyCaller(world: World, call: CallOp, node: Node, error: CallError): void {
   const caller = call.callerNode as Node;
-  world.network.send(node.index, caller.index, EventKind.response, 0, resetOf(call, why), RESET_SIZE_BYTES);
+  world.network.send(
+    node.index,
+    caller.index,
+    EventKind.response,
+    0,
+    new Response(call, false, error),
+    RESET_SIZE_BYTES,
+  );
 }
 
 /**

@@ -51,6 +51,16 @@ export const timeout = (message: string): CallError => new CallError('timeout', 
 /** Creates the error for a call whose connection was reset. The request may have taken effect. */
 export const connectionReset = (message: string): CallError => new CallError('reset', 'reset', message, false);
 
+const REFUSED = 'refused';
+
+/** Creates the error for a request to a process that is down. A caller cannot tell it from a reset, unless it uses `definiteIfRefused`. */
+export const connectionRefused = (message: string): CallError =>
+  new CallError('reset', 'reset', message, false, REFUSED);
+
+/** A proxy notices that its idle connections have closed, so it connects again and knows that it has sent nothing. */
+export const definiteIfRefused = (error: CallError): CallError =>
+  error.kind === 'reset' && error.detail === REFUSED ? new CallError('reset', 'reset', error.message, true) : error;
+
 /** Creates the error for a full CPU queue. The request was not started. */
 export const overloaded = (message: string): CallError => new CallError('overloaded', 'queue-full', message, true);
 

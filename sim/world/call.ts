@@ -28,6 +28,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   spoilt = false;
   /** The trace row of the request, in a recorded run. */
   row = 0;
+  sentAt: Micros = 0;
   private from: Node | undefined = undefined;
 
   constructor(to: Node, message: string, payload: unknown, timeout: Micros, sizeBytes: number, replySizeBytes: number) {
@@ -51,6 +52,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   protected override start(node: Node): void {
     const { world } = node;
     this.from = node;
+    this.sentAt = world.now;
     world.traffic?.called(node.index, this.to.index, this);
     world.logs?.called(this);
     this.to.callObserver?.('sent', this, world.now);

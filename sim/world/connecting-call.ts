@@ -14,7 +14,6 @@ import type { Node } from './node.ts';
 export class ConnectingCall extends CallOp {
   private connection: 'opening' | 'open' | 'abandoned' = 'opening';
   private limit: Micros = 0;
-  private sentAt: Micros = 0;
   /** The time at which the whole call times out, while its alarm is that of the connection. */
   private dueAt: Micros | undefined = undefined;
 
@@ -26,7 +25,6 @@ export class ConnectingCall extends CallOp {
   }
 
   protected override firstAlarm({ world }: Node): Micros {
-    this.sentAt = world.now;
     if (this.limit < this.timeout) this.dueAt = world.now + this.timeout;
     return this.limit;
   }

@@ -6,7 +6,16 @@ import type { Operation } from '../history/operation.ts';
 import type { RandomStream } from '../random/stream.ts';
 import type { RequestRecording } from '../trace/service-requests.ts';
 import type { AnyNodeRef, Flow, MessageOf, NodeRef, Payload, Reply } from './actor.ts';
-import { DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, wakeAll, wakeWhile, SkippedCall, SleepOp } from './call.ts';
+import {
+  CallOp,
+  DEFAULT_TIMEOUT,
+  DEFAULT_SIZE_BYTES,
+  SignalOp,
+  wakeAll,
+  wakeWhile,
+  SkippedCall,
+  SleepOp,
+} from './call.ts';
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
 import type { CompiledActor } from './compiled-actor.ts';
@@ -496,6 +505,15 @@ export class Context<S = unknown> {
    */
   get trueTime(): Micros {
     return this.#world.now;
+  }
+
+  /**
+   * The `trueTime` at which the call that the running flow handles was sent.
+   * @internal
+   */
+  get sentAt(): Micros {
+    const call = this.#world.runningFlow?.end?.caller;
+    return call instanceof CallOp ? call.sentAt : this.#world.now;
   }
 
   #outgoing(to: NodeRef, message: string, payload: unknown): unknown {

@@ -36,6 +36,13 @@ export interface NodeComponent {
    * @defaultValue None.
    */
   readonly hostedBy?: string;
+  /**
+   * Whether it is a managed service, which can be slow or return errors, but is no machine that crashes.
+   * @defaultValue `false`
+   */
+  readonly isManaged?: boolean;
+  /** @internal Whether its nodes have a primary or a leader, which is replaced only if it is silent. */
+  readonly hasPrimary?: boolean;
   /** @internal Whether it is a built-in component of a YAML design, whose author knows none of its internals. */
   readonly isBuiltIn?: boolean;
 }
@@ -48,6 +55,8 @@ const FIELDS: OptionFields<NodeComponent> = {
   waitsFor: true,
   consumes: true,
   hostedBy: true,
+  isManaged: 'true or false',
+  hasPrimary: true,
   isBuiltIn: true,
 };
 
@@ -55,8 +64,16 @@ const isName = (value: unknown): boolean => typeof value === 'string' && value !
 
 /** @throws ConfigError if a field is invalid. */
 export function checkNodeComponent(component: NodeComponent, where: string): void {
-  const { endpoints = [], waitsFor = [], isBuiltIn: _isBuiltIn, ...names } = checkOptions(component, FIELDS, where);
-  for (const [field, value] of Object.entries(names))
+  const {
+    endpoints = [],
+    waitsFor = [],
+    name,
+    type,
+    owner,
+    consumes,
+    hostedBy,
+  } = checkOptions(component, FIELDS, where);
+  for (const [field, value] of Object.entries({ name, type, owner, consumes, hostedBy }))
     if (value !== undefined && !isName(value)) throw new ConfigError(`${where}.${field}`, value, 'a non-empty string');
   for (const [field, list] of Object.entries({ endpoints, waitsFor }))
     if (!Array.isArray(list) || !list.every(isName))

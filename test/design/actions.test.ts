@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { designToTypeScript, parseDesign, scenarioOf } from '../../design/index.ts';
 import { run, s } from '../../sim/index.ts';
-import { counterOf, requestsBetween } from '../support/run-design.ts';
+import { counterOf, requestsBetween, withShortTimers } from '../support/short-timers.ts';
 
 const sourceOf = (components, actions, faults = []) =>
   [
@@ -20,7 +20,7 @@ function designOf(source) {
 }
 
 const runOf = (source, params = {}, options = {}) =>
-  run(scenarioOf(designOf(source)), { seed: '1', params, ...options });
+  run(scenarioOf(withShortTimers(designOf(source))), { seed: '1', params, ...options });
 const served = (result, from, to) => requestsBetween(result, from, to).filter(({ outcome }) => outcome === 'ok').length;
 const expectAbout = (count, expected) => expect(Math.abs(count - expected)).toBeLessThanOrEqual(2);
 

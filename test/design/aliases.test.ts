@@ -106,6 +106,7 @@ const SAMPLES = [
   { sends: 'a' },
   'a',
   'a -> b',
+  'timeouts',
   [
     ['a', 'b'],
     ['c', 'd'],

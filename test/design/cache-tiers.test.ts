@@ -3,7 +3,14 @@ import { describe, expect, test } from '@jest/globals';
 import { cacheServer, lru } from '../../models/cache/index.ts';
 import { hashRing } from '../../models/hashing/index.ts';
 import { defineActor, defineScenario, holds, run, type RunResult } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runLines, statusesOf, successRate } from '../support/run-design.ts';
+import {
+  counterOf,
+  problemPaths,
+  requestsBetween,
+  runLines,
+  statusesOf,
+  successRate,
+} from '../support/short-timers.ts';
 
 const partsWith = (cache: string, { calls = '[redis, db]', users = 'keys: 1000000', rate = 300 } = {}): string[] => [
   `users: { type: clients, rate: ${rate}/s, ${users}, calls: api }`,
@@ -123,7 +130,7 @@ describe('a cache with a hit rate', () => {
 });
 
 test('a cache spends its service time on each lookup', () => {
-  const result = runLines({ parts: partsWith('hit rate: 100%, service time: 30ms, cores: 8', { rate: 20 }) });
+  const result = runLines({ parts: partsWith('hit rate: 100%, service time: 10ms, cores: 8', { rate: 20 }) });
   const times = requestsBetween(result).map(({ invokedAt, completedAt }) => completedAt - invokedAt);
-  expect([loads(result), Math.min(...times) > 30_000]).toEqual([0, true]);
+  expect([loads(result), Math.min(...times) > 10_000]).toEqual([0, true]);
 });

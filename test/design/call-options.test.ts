@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign } from '../../design/index.ts';
 import { ms } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runLines, successRate } from '../support/run-design.ts';
+import { counterOf, problemPaths, requestsBetween, runLines, successRate } from '../support/short-timers.ts';
 
 const through = (calls, backends, { api = '', rate = '100/s', clients = '', ...rest } = {}) =>
   runLines({

@@ -1,7 +1,14 @@
 /** A `database` has limited capacity, and its replicas work for every component that uses it. */
 import { describe, expect, test } from '@jest/globals';
 import { s, type RunResult } from '../../sim/index.ts';
-import { counterOf, problemPaths, requestsBetween, runLines, statusesOf, successRate } from '../support/run-design.ts';
+import {
+  counterOf,
+  problemPaths,
+  requestsBetween,
+  runLines,
+  statusesOf,
+  successRate,
+} from '../support/short-timers.ts';
 
 const direct = (fields: string, rate: number, reads = 50): readonly string[] => [
   `users: { type: clients, rate: ${rate}/s, reads: ${reads}%, keys: 1000, calls: db }`,

@@ -22,7 +22,7 @@ test.each([
   ['overload', 'undecided', ['overload (api)']],
   ['no-consumer', 'undecided', ['stuck-work (orders)']],
   ['overloaded', 'undecided', ['latency']],
-  ['default-timeout', 'undecided', ['optimistic-default (latency)']],
+  ['default-timeout', 'violated', ['latency']],
   ['unplaced-database', 'undecided', ['unplaced-component (components.db)']],
   ['call-never-made', 'undecided', ['ineffective-setting (components.api.calls.catalogue)']],
   ['thousand-threads', 'undecided', ['latency', 'ambiguous-value (components.api.threads)']],
@@ -41,11 +41,11 @@ test('the throughput of a load balancer counts its successful responses', () => 
 
 describe('a default violation', () => {
   const FAILOVER = (checks) =>
-    design(['api: { type: kv store, replicas: 1, replication lag: 500ms }'], {
+    design(['api: { type: kv store, replicas: 1, replication lag: 500ms, failover: 500ms }'], {
       users: 'reads: 50%, keys: 5',
       faults: '{ crash: api.1, at: 4s }',
       checks,
-    });
+    }).replace('calls: api', 'calls: { api: { timeout: 1s } }');
 
   test('has the witness of the listed check', () => {
     const [listed, byDefault] = ['writes: never lost', 'availability: 1%'].map(

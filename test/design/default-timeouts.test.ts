@@ -1,37 +1,12 @@
-/** A timeout that decides a result is a field, and a default one that decides a pass is named. */
+/** A timeout that decides a result is a field, and a finding names a default that it depends on. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign } from '../../design/index.ts';
-import { run } from '../../sim/index.ts';
-import { countingRuns } from '../../sim/run/counting-runs.ts';
-import {
-  runDesign,
-  scenarioFrom,
-  statuses,
-  statusesOf,
-  successRate,
-  noticedIn,
-  runAccepting,
-} from '../support/run-design.ts';
+import { runDesign, statuses, statusesOf, successRate, noticedIn, runAccepting } from '../support/run-design.ts';
 
 const fixture = (name) => readFileSync(`test/fixtures/designs/${name}.yaml`, 'utf8');
 
-/** Returns the parameters that the warnings about optimistic defaults print. */
-const namedParams = (result) =>
-  Object.fromEntries(
-    noticedIn(result)
-      .filter(({ code }) => code === 'optimistic-default')
-      .flatMap(({ message }) => [...message.matchAll(/-p ([^=]+)=(\w+)/g)].map(([, name, value]) => [name, value])),
-  );
-
-function runsOf(text) {
-  let runs = 0;
-  run(
-    countingRuns(scenarioFrom(text), () => runs++),
-    { seed: '1' },
-  );
-  return runs;
-}
+const namedParams = ({ defaults = [] }) => defaults.map((text) => text.split(' ')[0]);
 
 const design = (components, crashed, checks = 'latency: p99 <= 300ms') => `
 duration: 5s
@@ -44,16 +19,14 @@ checks: { ${checks} }`;
 const cached = (api, checks?) =>
   design([`api: { type: server, ${api} }`, 'hot: { type: cache }', 'db: { type: kv store }'], 'hot', checks);
 
-describe('a default timeout that decides a pass', () => {
-  test('silent-cache.yaml names the timeout of its cache @slow', () => {
-    const text = fixture('silent-cache');
-    const params = namedParams(runDesign(text));
-    expect(params).toEqual({ 'api.hot.timeout': '1s' });
-    expect(statuses(runDesign(text, { params }))['latency']).toBe('violated');
+describe('a default timeout that decides a failure', () => {
+  test('silent-cache.yaml fails, and holds with a short timeout of its cache @slow', () => {
+    const latencyWith = (params) => statuses(runDesign(fixture('silent-cache'), { params }))['latency'];
+    expect([{}, { 'api.hot.timeout': '20ms' }].map(latencyWith)).toEqual(['violated', 'held']);
   });
 
   test.each([
-    ['the cache of a call', cached('calls: { db: { cache: hot } }'), 'api.hot.timeout'],
+    ['the cache of a call', cached('calls: { db: { cache: hot } }'), 'api.db.cache-timeout'],
     ['a listed cache', cached('calls: [hot, db]'), 'api.hot.timeout'],
     [
       'a cache that is also called directly',
@@ -82,13 +55,16 @@ describe('a default timeout that decides a pass', () => {
         .replace('timeout: 3s', 'timeout: 1500ms'),
       'api.ads.timeout',
     ],
-  ])('of %s is named by a parameter that fails the run, and not once it is set @slow', (_what, text, param) => {
+  ])('of %s is named by a parameter that corrects the design @slow', (_what, text, param) => {
     const result = runDesign(text);
-    expect(statusesOf(result)).toEqual(['held', 'undecided']);
-    const params = namedParams(result);
-    expect(Object.keys(params)).toEqual([param]);
-    expect(statusesOf(runDesign(text, { params }))).toEqual(['violated']);
-    expect(namedParams(runDesign(text, { params: { [param]: '30ms' } }))).toEqual({});
+    expect([result.status, namedParams(result)]).toEqual(['violated', [param]]);
+    const corrected = runDesign(text, { params: { [param]: '30ms' } });
+    expect([corrected.status, namedParams(corrected)]).toEqual(['held', []]);
+  });
+
+  test('is not named once the design states it', () => {
+    const result = runDesign(cached('calls: [hot, db]'), { params: { 'api.hot.timeout': '2s' } });
+    expect([result.status, namedParams(result)]).toEqual(['violated', []]);
   });
 
   test('of a Kafka client is named if its broker is silent @slow', () => {
@@ -101,34 +77,9 @@ components:
   db: { type: kv store }
 faults: [{ crash: events.brokers.1, at: 5s }]
 checks: { latency: p99 <= 12s, queue delay: 99% within 20s }`;
-    const params = namedParams(runDesign(text));
-    expect(params).toEqual({ 'events.request-timeout': '30s', 'reader.fetch-timeout': '30s' });
-    expect(statusesOf(runDesign(text, { params }))).toContain('violated');
-  });
-
-  test('is not named if the checks also hold with a realistic one', () => {
-    expect(namedParams(runDesign(cached('calls: [hot, db]', 'availability: 99%')))).toEqual({});
-  });
-
-  test('is named without the others that have expired @slow', () => {
-    const text = design(
-      [
-        'api: { type: server, calls: [{ db: { cache: hot } }, { log: { async: yes } }] }',
-        'hot: { type: cache }',
-        'db: { type: kv store }',
-        'log: { type: server }',
-      ],
-      '[hot, log]',
-    );
-    expect(Object.keys(namedParams(runDesign(text)))).toEqual(['api.hot.timeout']);
-  });
-
-  test('costs a second run only if it has expired @slow', () => {
-    const unset = cached('calls: { db: { cache: hot } }');
-    const stated = cached('calls: { db: { cache: hot, timeout: 1s, cache timeout: 20ms } }');
-    const slowed = (text) => text.replace('crash: hot', 'slow: api, by: 2x');
-    expect(runsOf(unset)).toBe(runsOf(stated) + 1);
-    expect(runsOf(slowed(unset))).toBe(runsOf(slowed(stated)));
+    const result = runDesign(text);
+    expect(result.status).toBe('violated');
+    expect(namedParams(result)).toContain('events.request-timeout');
   });
 });
 
@@ -170,8 +121,8 @@ describe('synchronous replicas of a product', () => {
 
   test('`replica timeout` decides how long a silent replica stalls the writes @slow', () => {
     const text = fixture('mysql-sync').replace('mysql', 'sql database');
-    expect(statusesOf(runDesign(text))).toEqual(['held']);
-    expect(statusesOf(runDesign(text, { params: { 'db.replica-timeout': '5s' } }))).toEqual(['violated']);
+    expect(statusesOf(runDesign(text))).toEqual(['violated']);
+    expect(statusesOf(runDesign(text, { params: { 'db.replica-timeout': '300ms' } }))).toEqual(['held']);
   });
 
   test.each(['read committed', 'serializable'])(

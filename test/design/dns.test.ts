@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { designToTypeScript, parseDesign, scenarioOf } from '../../design/index.ts';
 import { run, s } from '../../sim/index.ts';
-import { counterOf, requestsBetween, successRate } from '../support/run-design.ts';
+import { counterOf, requestsBetween, successRate, withShortTimers } from '../support/short-timers.ts';
 
 const SITES = ['east: { type: server, region: e, instances: 2 }', 'west: { type: server, region: w }'];
 const CHECKED = 'health check: { every: 300ms, timeout: 200ms, failure threshold: 2 }';
@@ -22,7 +22,7 @@ function designOf(parts) {
   return design;
 }
 
-const runOf = (parts, seed = '1') => run(scenarioOf(designOf(parts)), { seed });
+const runOf = (parts, seed = '1') => run(scenarioOf(withShortTimers(designOf(parts))), { seed });
 
 /** The share of the requests between two times that a component, or one instance, served. */
 function shareOf(result, name, from, to) {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { scenarioOf } from '../../design/index.ts';
 import { crash, partition, run, schedule, type RunResult } from '../../sim/index.ts';
-import { designOf, problemPaths, requestsBetween, runLines, statusesOf, successRate } from '../support/run-design.ts';
+import { designOf, problemPaths, requestsBetween, runLines, statusesOf, successRate } from '../support/short-timers.ts';
 
 const SAFETY = ['writes: never lost', 'reads: never stale'];
 

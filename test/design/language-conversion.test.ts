@@ -43,7 +43,7 @@ describe('conversion and documentation', () => {
 limits: { spare: api, must heal: disk full }`;
     const limitsWith = async (params) =>
       nemesisOf(await imported(designToTypeScript(parseDesign(source, 'design').design, params))).declared;
-    expect(await limitsWith({})).toEqual({ spare: ['api.1', 'api.2'], mustHeal: ['disk-full'] });
+    expect(await limitsWith({})).toEqual({ spare: ['api.1', 'api.2'], mustHeal: ['disk-full'], maxSloFailures: 1 });
     expect((await limitsWith({ 'limits.must-heal': 'all' })).mustHeal.map((rule) => rule([]))).toEqual([true]);
   });
 
@@ -129,7 +129,7 @@ checks: { payments: charged once, effects: exactly once }
 duration: 8s
 components:
   users: { type: clients, rate: 50/s, calls: { front: { retries: 2, backoff: 10ms } } }
-  front: { type: load balancer, calls: api }
+  front: { type: load balancer, timeout: 1s, calls: api }
   api: { type: server, instances: 1 | 2 }
 faults: [{ crash: api.1, at: 3s, for: 3s }]
 checks: { latency: 90% within 100ms }

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { machinesOf } from '../../design/index.ts';
 import { ms } from '../../sim/index.ts';
-import { runDesign, counterOf, designOf, requestsBetween, runLines, successRate } from '../support/run-design.ts';
+import { runDesign, counterOf, designOf, requestsBetween, runLines, successRate } from '../support/short-timers.ts';
 
 const FRONTS = {
   directly: ['users: { type: clients, rate: RATE, calls: api }'],

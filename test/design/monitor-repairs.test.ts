@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { machinesOf, scenarioOf } from '../../design/index.ts';
 import { kill, run, schedule } from '../../sim/index.ts';
-import { counterOf, designOf } from '../support/run-design.ts';
+import { counterOf, designOf } from '../support/short-timers.ts';
 
 const MONITOR = 'watch: { type: monitor, probe interval: every 100ms, repair time: within 6m, calls: a }';
 const failing = (part: string): string => part.replace(/ }$/, ', mtbf: every 99h }');

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/index.ts';
 import { mmck } from '../models/closed-forms.ts';
-import { counterOf, problemPaths, requestsBetween, runLines, successRate } from '../support/run-design.ts';
+import { counterOf, problemPaths, requestsBetween, runLines, successRate } from '../support/short-timers.ts';
 
 const latencies = (requests) =>
   requests.filter(({ outcome }) => outcome === 'ok').map(({ invokedAt, completedAt }) => completedAt - invokedAt);

@@ -1,6 +1,6 @@
 /** A primary that restarts before a failover is due serves again. */
 import { expect, test } from '@jest/globals';
-import { runDesign, statuses } from '../support/run-design.ts';
+import { runDesign, statuses } from '../support/short-timers.ts';
 
 const outcome = (store, faults) =>
   statuses(

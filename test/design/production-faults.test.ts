@@ -150,11 +150,9 @@ checks: [recovery: within 3s]`;
   });
 });
 
-test('a read model without a stated lag gets a warning, and a lag delays its reads', () => {
-  const withLag = (lag) =>
-    simulate('projection-without-lag', { edits: [['source: events', `source: events, lag: ${lag}`]] });
-  expect(warningsOf(simulate('projection-without-lag', { accepts: true }))).toEqual(['optimistic-default']);
-  expect([withLag('0').status, warningsOf(withLag('0')), withLag('100ms').status]).toEqual(['held', [], 'violated']);
+test('a read model lags unless it states that it does not', () => {
+  const withLag = (lag) => statusOf('projection-without-lag', ['source: events', `source: events${lag}`]);
+  expect(['', ', lag: 0', ', lag: 100ms'].map(withLag)).toEqual(['violated', 'held', 'violated']);
 });
 
 test('a fault on an instance of another variant gets a warning', () => {
@@ -209,13 +207,17 @@ describe('SQL products', () => {
 
   test('PostgreSQL continues without its standby only under a failover manager', () => {
     expect(statusOf('postgres-sync-standby', ['type: postgres', 'type: postgresql'])).toBe('violated');
-    expect(statusOf('postgres-sync-standby', ['type: postgres', 'type: postgres, failover: 1s'])).toBe('held');
+    expect(statusOf('postgres-sync-standby', ['type: postgres', 'type: postgres, replica timeout: 1s'])).toBe('held');
     expect(statusOf('postgres-sync-standby', ['type: postgres', 'type: postgres, failover: never'])).toBe('violated');
     expect(statusOf('postgres-sync-standby', ['1, sync', '2, sync'])).toBe('held');
   });
 
   test('a promoted PostgreSQL standby serves alone, and a blocked primary serves reads', () => {
-    expect(statusOf('postgres-sync-standby', ['kill: db.2', 'kill: db.1'])).toBe('held');
+    const edits = [
+      ['kill: db.2, at: 5s, for: 15s', 'kill: db.1, at: 5s, for: 45s'],
+      ['duration: 25s', 'duration: 50s'],
+    ];
+    expect(successRate(simulate('postgres-sync-standby', { edits }), 38, 48)).toBe(1);
     const result = simulate('postgres-sync-standby', { edits: [['reads: 0%', 'reads: 70%']] });
     const outcomes = (kind) =>
       new Set(requestsBetween(result, 7, 17).flatMap(({ f, outcome }) => (f === kind ? outcome : [])));
@@ -239,8 +241,8 @@ describe('SQS', () => {
 
   test('warns about a retry after the deduplication interval @slow', () => {
     const warnings = (...edits) => warningsOf(simulate('sqs-fifo-window', { edits, accepts: true }));
-    expect(warnings()).toContain('optimistic-default deduplication-interval');
-    expect(warnings(['backoff: 6m', 'backoff: 2m'])).not.toContain('optimistic-default deduplication-interval');
+    expect(warnings()).toContain('product-limit deduplication-interval');
+    expect(warnings(['backoff: 6m', 'backoff: 2m'])).not.toContain('product-limit deduplication-interval');
   });
 });
 

@@ -12,7 +12,7 @@ import {
   statusesOf,
   successRate,
   type DesignLines,
-} from '../support/run-design.ts';
+} from '../support/short-timers.ts';
 
 const replicaReads = (result: RunResult, nodes = 3): number[] =>
   Array.from({ length: nodes }, (_, i) => counterOf(result, `db.${i + 1}`, 'replica-reads'));

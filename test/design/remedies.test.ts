@@ -64,7 +64,7 @@ test('every decision is a field of its owner, and its values are valid', () => {
       if (field === undefined) return `${scope}: ${name}`;
       const isValid = (text) =>
         specialValues(field).has(text) ||
-        field.type.parse(text.startsWith('{') ? parseValue(text) : text.replace('#', '1')) !== undefined;
+        field.type.parse(/^[{[]/.test(text) ? parseValue(text) : text.replace('#', '1')) !== undefined;
       return Object.keys(values).flatMap((text) => (isValid(text) ? [] : `${scope}: ${name}=${text}`));
     }),
   );
@@ -150,7 +150,7 @@ describe('a missing timeout', () => {
   const text = (call) => `duration: 3s
 components:
   users: { type: clients, rate: 20/s, calls: { web: { timeout: 2s | 9s } } }
-  web: { type: server, calls: api }
+  web: { type: server, calls: { api: { timeout: 1s } } }
   api: { type: server, calls: { geo: { ${call} } } }
   geo: { type: server }
 faults: [{ crash: geo, at: 1s }]
@@ -191,7 +191,7 @@ describe('a balancer with a dead backend', () => {
   const text = (reads, checks = '', duration = '10s') => `duration: ${duration}
 components:
   users: { type: clients, rate: 20/s, reads: ${reads}, calls: { lb: { timeout: 3s } } }
-  lb: { type: load balancer, health check: 1s, calls: api }
+  lb: { type: load balancer, timeout: 1s, retry on: unreachable, health check: 1s, calls: api }
   api: { type: server, instances: 3, calls: { mail: { for: writes } } }
   mail: { type: courier }
 intended: { ineffective-setting: A load without writes sends no mail. }
@@ -315,7 +315,7 @@ components:
     ['api.threads', '8', 'type: server\n    threads: 8\n    replicas'],
     ['api.autoscale.max', '8', '{ max: 8 }'],
     ['api.db.timeout', '8s', 'db: { timeout: 8s }'],
-    ['db.replicas', '1, sync', '"1, sync | 1, async"'],
+    ['db.replicas', '1, sync', '    replicas: "1, sync"\n'],
   ])('%s=%s', (param, value, expected) => {
     const { from, until, text } = writeParam(TEXT, designOf(TEXT), param, value);
     expect(TEXT.slice(0, from) + text + TEXT.slice(until)).toContain(expected);

@@ -115,9 +115,10 @@ checks: { recovery: within 1s }
 
 test('limits are parameters', () => {
   const params = { 'limits.spare': 'api.1,db.2', 'limits.must-heal': 'disk full' };
-  expect(limitsOf(SHOP, params)).toEqual({ spare: ['api.1', 'db.2'], mustHeal: ['disk-full'] });
-  expect(limitsOf(limited('spare: db'), { 'limits.spare': 'none' })).toEqual({});
-  expect(limitsOf(limited('spare: db | api.1'), { 'limits.spare': 'api.1' })).toEqual({ spare: ['api.1'] });
+  const usual = { maxSloFailures: 1 };
+  expect(limitsOf(SHOP, params)).toEqual({ ...usual, spare: ['api.1', 'db.2'], mustHeal: ['disk-full'] });
+  expect(limitsOf(limited('spare: db'), { 'limits.spare': 'none' })).toEqual(usual);
+  expect(limitsOf(limited('spare: db | api.1'), { 'limits.spare': 'api.1' })).toEqual({ ...usual, spare: ['api.1'] });
   expect(() => limitsOf(SHOP, { 'limits.spare': 'dbb' })).toThrow('did you mean db?');
 });
 

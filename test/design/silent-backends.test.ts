@@ -1,7 +1,7 @@
 /** A load balancer retries around a dead machine, and repeats a write only on request. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { counterOf, requestsBetween, runDesign, runLines, statusesOf } from '../support/run-design.ts';
+import { counterOf, requestsBetween, runDesign, runLines, statusesOf } from '../support/short-timers.ts';
 
 const balanced = (fields, faults) =>
   runLines({
@@ -27,7 +27,8 @@ describe('the reads of a dead machine', () => {
     ['retry on: timeouts', 'held'],
     ['connect timeout: 200ms', 'held'],
     ['retries: 2, retry on: errors', 'violated'],
-    ['timeout: 1s', 'violated'],
+    ['timeout: 1s', 'held'],
+    ['retry on: unreachable', 'violated'],
   ])('with `%s`, availability is %s @slow', (fields, status) => {
     expect(runDesign(text.replace('retries: 2', fields)).verdicts[0].status).toBe(status);
   });

@@ -57,7 +57,7 @@ describe('a default can be written as it is printed', () => {
     ['api: { type: server% }', ', threads: no limit, zones: none, region: none, mtbf: never, cores: default'],
     [
       'api: { type: server, calls: { db: { retries: 2% } } }\n  db: { type: kv store }',
-      ', backoff: 50ms doubling with jitter, circuit breaker: none, for: all, cache: none',
+      ', circuit breaker: none, for: all, cache: none',
     ],
     ['api: { type: kv store% }', ', replicas: none, service time: none, engine: none'],
     ['api: { type: queue% }', ', service time: none'],
@@ -80,7 +80,10 @@ describe('a default can be written as it is printed', () => {
 
 describe('a keyword that differs from the default', () => {
   test('`timeout: none` waits for a slow response', () => {
-    const source = designWith('api: { type: server, cores: unlimited, service time: 1500ms }');
+    const source = designWith('api: { type: server, cores: unlimited, service time: 11s }').replace(
+      /duration: .*/,
+      'duration: 16s',
+    );
     expect(successes(runOf(source))).toBe(0);
     expect(successes(runOf(source, { 'users.api.timeout': 'none' }))).toBeGreaterThan(30);
   });

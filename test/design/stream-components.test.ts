@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { run } from '../../sim/index.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
+import { withShortTimers } from '../support/short-timers.ts';
 
 const example = (name) => readFileSync(`examples/designs/${name}.yaml`, 'utf8');
 
@@ -16,7 +17,7 @@ ${rest}
 function ran(source) {
   const { design, problems } = parseDesign(source, 'x');
   expect(problems).toEqual([]);
-  return run(scenarioOf(design), { seed: '1' });
+  return run(scenarioOf(withShortTimers(design)), { seed: '1' });
 }
 
 test.each([

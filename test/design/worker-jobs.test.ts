@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 import { run, s, type RunResult } from '../../sim/index.ts';
-import { noticedIn, counterOf, designOf, problemPaths, runLines, statusesOf } from '../support/run-design.ts';
+import { counterOf, designOf, problemPaths, runLines, statusesOf } from '../support/run-design.ts';
 
 const jobsOf = ({ operations }: RunResult) => operations.filter(({ f }) => f === 'process');
 const cutOff = (result: RunResult) => jobsOf(result).filter(({ error }) => error === 'cut-off');
@@ -40,11 +40,9 @@ describe('scaling in', () => {
     expect(cutOff(scaled('latency: 5s', { 'crew.grace-period': grace }))).toEqual([]);
   });
 
-  test('without a grace period causes a warning only if that of Kubernetes would lose work', () => {
-    expect(noticedIn(scaled('latency: 40s', {}, ', max attempts: 1'))).toMatchObject([
-      { code: 'optimistic-default', message: expect.stringContaining('-p crew.grace-period=30s') },
-    ]);
-    expect(noticedIn(scaled('latency: 5s', {}, ', max attempts: 1'))).toEqual([]);
+  test('has the grace period of Kubernetes by default', () => {
+    const withJobsOf = (latency) => scaled(`latency: ${latency}`, {}, ', max attempts: 1');
+    expect([withJobsOf('40s').status, withJobsOf('5s').status]).toEqual(['violated', 'held']);
   });
 });
 

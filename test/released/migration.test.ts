@@ -137,7 +137,7 @@ describe('an old spelling in a design', () => {
 });
 
 test.each([
-  ['hidden-duplicates', 'jobs', 'optimistic-default', 'jobs'],
+  ['hidden-duplicates', 'jobs', 'product-limit', 'jobs'],
   ['async-api', 'tab: an uncaught error', 'page-error', 'tab'],
   ['async-api', 'tab: show', 'async-api', 'tab: show'],
 ])('an entry that accepts the warning %s about %s accepts %s', (warning, given, code, subject) => {

@@ -39,7 +39,6 @@ function replayed(path) {
 
 const UNDECIDED = {
   '0.5.0/stored/shop.repro.json': 'ineffective-setting',
-  '0.8.0/stored/design/silent-silent.repro.json': 'optimistic-default',
 };
 
 test.each(REPROS)('%s fails its check, or is undecided @slow', (name) => {

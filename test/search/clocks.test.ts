@@ -100,6 +100,13 @@ describe('no schedule exceeds an assumption @slow', () => {
     },
   );
 
+  test('of Linux, whose clocks run at most 10 % fast', () => {
+    const rates = schedulesOf(pinging(), 400, { strategy: 'random' })
+      .flatMap(({ faults }) => faults)
+      .flatMap(({ kind, ppm }) => (kind === 'clock-drift' ? ppm : []));
+    expect([Math.min(...rates) < -100_000, Math.max(...rates)]).toEqual([true, 100_000]);
+  });
+
   test('that a design states', () => {
     const scenario = scenarioFrom(`
 question: Is the timing bounded?

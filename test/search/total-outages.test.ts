@@ -20,7 +20,9 @@ import {
   zoneOutage,
 } from '../../sim/index.ts';
 import { SearchSpace } from '../../sim/search/index.ts';
-import { scenarioFrom } from '../support/run-design.ts';
+import { scenarioFrom as designFrom } from '../support/short-timers.ts';
+
+const scenarioFrom = (text) => designFrom(`${text}\nlimits: { slo failures: any }`);
 
 const WINDOW = { at: '3s', for: '4s' };
 const cutOff = (...nodes) => partition({ groups: [nodes, ['*']], ...WINDOW });

@@ -12,16 +12,8 @@ function designFrom(text: string): Design {
   return design;
 }
 
-export const scenarioFrom = (text: string): Scenario => scenarioOf(designFrom(text));
-
-export const runDesign = (text: string, options: Partial<RunOptions> = {}): RunResult =>
-  run(scenarioFrom(text), { seed: 'design', ...options });
-
 /** Returns a scenario that accepts every violation and gap of designs, so that its results list them as `diagnostics`. */
 export const acceptingAll = (scenario: Scenario): Scenario => acceptingKeys(scenario, Object.keys(OF_DESIGNS));
-
-export const runAccepting = (text: string, options: Partial<RunOptions> = {}): RunResult =>
-  run(acceptingAll(scenarioFrom(text)), { seed: 'design', ...options });
 
 /** The advice of a run, and the verdicts of its default checks, each with its code and subject. */
 export const noticedIn = ({
@@ -33,10 +25,6 @@ export const noticedIn = ({
   ),
   ...diagnostics,
 ];
-
-/** Adds the `question`, and counts traffic as `orrery run` does. */
-export const runWithTraffic = (text: string, options: Partial<RunOptions> = {}): RunResult =>
-  runDesign(`question: What is measured?\n${text}`, { seed: '1', traffic: true, ...options });
 
 export interface DesignLines {
   readonly parts: readonly string[];
@@ -63,15 +51,33 @@ const sourceOf = ({ parts, faults = [], promises = [], seconds = 5, network }: D
     ...section('checks', promises),
   ].join('\n');
 
-export const designOf = (lines: DesignLines): Design => designFrom(sourceOf(lines));
-
 export const problemPaths = (lines: DesignLines): readonly string[] =>
   parseDesign(sourceOf(lines), 'design').problems.map(({ path }) => path);
 
 export const warningPaths = (lines: DesignLines): readonly string[] =>
   parseDesign(sourceOf(lines), 'design').warnings.map(({ path }) => path);
 
-export const runLines = (lines: DesignLines, seed = '1'): RunResult => runDesign(sourceOf(lines), { seed });
+/** Returns the functions that run a design after `prepare` has changed it. */
+export function runners(prepare: (design: Design) => Design) {
+  const scenarioFrom = (text: string): Scenario => scenarioOf(prepare(designFrom(text)));
+  const runDesign = (text: string, options: Partial<RunOptions> = {}): RunResult =>
+    run(scenarioFrom(text), { seed: 'design', ...options });
+  return {
+    scenarioFrom,
+    runDesign,
+    runAccepting: (text: string, options: Partial<RunOptions> = {}): RunResult =>
+      run(acceptingAll(scenarioFrom(text)), { seed: 'design', ...options }),
+    /** Adds the `question`, and counts traffic as `orrery run` does. */
+    runWithTraffic: (text: string, options: Partial<RunOptions> = {}): RunResult =>
+      runDesign(`question: What is measured?\n${text}`, { seed: '1', traffic: true, ...options }),
+    designOf: (lines: DesignLines): Design => prepare(designFrom(sourceOf(lines))),
+    runLines: (lines: DesignLines, seed = '1'): RunResult => runDesign(sourceOf(lines), { seed }),
+  };
+}
+
+export const { scenarioFrom, runDesign, runAccepting, runWithTraffic, designOf, runLines } = runners(
+  (design) => design,
+);
 
 /** User requests that were sent between two times, in seconds. */
 export const requestsBetween = ({ operations }: RunResult, from = 0, to = 1_000): RunResult['operations'] =>

@@ -79,7 +79,8 @@ function trialOf(space: SearchSpace, index: number, known: ScheduleJson | undefi
   const run = space.inputsAt(index);
   if (known !== undefined) return { ...run, faults: parseSchedule(known) };
   const { strategy = 'alternate' } = space.options;
-  const needsPilot = strategy === 'systematic' || !['random', 'faultless'].includes(space.turnAt(index).source);
+  const needsPilot =
+    strategy === 'systematic' || !['random', 'faultless', 'single'].includes(space.turnAt(index).source);
   return needsPilot ? { ...run, faults: [], faultsUnknown: true } : space.trial(index);
 }
 

@@ -10,7 +10,7 @@ export const OF_DESIGNS = {
   'stuck-work': { severity: 'gap', check: 'pending work gets done' },
   overload: { severity: 'gap', check: 'the load is sustained' },
   'short-run': { severity: 'gap', check: 'the run is long enough' },
-  'optimistic-default': { severity: 'gap', check: 'no verdict depends on a default' },
+  'product-limit': { severity: 'gap', check: 'the run stays within the limits of its products' },
   'ineffective-setting': { severity: 'gap', check: 'the setting takes effect', withholdsViolations: true },
   'ambiguous-value': { severity: 'gap', check: 'the value has one meaning', withholdsViolations: true },
   'unplaced-component': { severity: 'gap', check: 'the component has a location' },

@@ -8,6 +8,7 @@ export type UndecidedCode =
   | 'state-unreadable'
   | 'fault-never-heals'
   | 'total-outage'
+  | 'several-failures'
   | 'run-too-short'
   | 'no-baseline'
   | 'work-pending'

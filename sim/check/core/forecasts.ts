@@ -5,6 +5,8 @@ import type { Verdict } from './verdict.ts';
 
 /** Each method returns the verdict of a check that held, or an undecided one if a longer run would violate the check. */
 export interface Forecasts {
+  /** The longest outage that the scenario accepts, in µs. */
+  readonly maxOutage?: number | undefined;
   /** `faults` are those that concern the checked component, by default all. */
   judge(
     held: Verdict,

@@ -28,20 +28,25 @@ export class SloBreach<T> {
 
   /** Counts an item that started at `at`. `miss` stands for it if it missed the objective, which it did at `missedAt`. */
   add(at: Micros, miss: T | undefined, missedAt = at): void {
-    this.binAt(at).add(miss, missedAt);
+    this.binAt(at).add(at, miss, missedAt);
     if (miss !== undefined) this.missed++;
     this.total++;
   }
 
   /** Counts a request that hung or was never sent. */
   addUnanswered(at: Micros): void {
-    this.binAt(at).unanswered++;
+    this.binAt(at).addUnanswered(at);
   }
 
   /** Returns the first misses of the period that breaks the budget, and none from before a fault that this needs. */
   onset(budget: Budget): Onset<T> {
-    const bins = this.bins.filter((bin) => bin !== undefined);
-    return afterNeededFault({ misses: this.firstMisses(budget.share), at: this.end }, bins, bins, budget);
+    const { filled } = this;
+    return afterNeededFault({ misses: this.firstMisses(budget.share), at: this.end }, filled, filled, budget);
+  }
+
+  /** The bins that have items, in order. */
+  get filled(): readonly MissBin<T>[] {
+    return this.bins.filter((bin) => bin !== undefined);
   }
 
   private binAt(at: Micros): MissBin<T> {

@@ -24,15 +24,33 @@ export class MissBin<T> {
   unanswered = 0;
   readonly misses: Miss<T>[] = [];
   latest: Miss<T> | undefined = undefined;
+  /** The starts of its first and last miss, including the unanswered ones. */
+  firstMissAt: Micros = Infinity;
+  lastMissAt: Micros = -Infinity;
+  /** The time by which all its items had their outcome. */
+  settledAt: Micros = 0;
 
   constructor(to: Micros) {
     this.to = to;
   }
 
-  /** `item` is undefined if it met the objective. */
-  add(item: T | undefined, missedAt: Micros): void {
+  addUnanswered(at: Micros): void {
+    this.unanswered++;
+    this.settledAt = Infinity;
+    this.noteMiss(at);
+  }
+
+  private noteMiss(at: Micros): void {
+    this.firstMissAt = Math.min(this.firstMissAt, at);
+    this.lastMissAt = Math.max(this.lastMissAt, at);
+  }
+
+  /** Counts an item that started at `at`, and had its outcome at `missedAt`. `item` is undefined if it met the objective. */
+  add(at: Micros, item: T | undefined, missedAt: Micros): void {
     const position = this.total++;
+    if (missedAt > this.settledAt) this.settledAt = missedAt;
     if (item === undefined) return;
+    this.noteMiss(at);
     const miss = { at: missedAt, item, position };
     if (this.missed++ < WITNESS_SIZE) this.misses.push(miss);
     else if (missedAt >= (this.latest?.at ?? 0)) this.latest = miss;
@@ -54,14 +72,14 @@ export interface Budget {
   readonly faults: readonly { readonly at: Micros }[];
 }
 
-type Bins = readonly MissBin<unknown>[];
+export type Bins = readonly MissBin<unknown>[];
 
 /** The standard deviations by which a fault must raise the misses. */
 const SIGNIFICANCE = 2;
 
-const totalOf = (bins: Bins): number => sum(bins.map(({ total, unanswered }) => total + unanswered));
-const missesOf = (bins: Bins): number => sum(bins.map(({ missed, unanswered }) => missed + unanswered));
-const rateOf = (bins: Bins): number => missesOf(bins) / Math.max(1, totalOf(bins));
+export const totalOf = (bins: Bins): number => sum(bins.map(({ total, unanswered }) => total + unanswered));
+export const missesOf = (bins: Bins): number => sum(bins.map(({ missed, unanswered }) => missed + unanswered));
+export const rateOf = (bins: Bins): number => missesOf(bins) / Math.max(1, totalOf(bins));
 const lastQuarter = (bins: Bins): Bins => bins.slice(-Math.ceil(bins.length / 4));
 
 /**

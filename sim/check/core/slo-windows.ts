@@ -73,21 +73,25 @@ export class SloWindows<T = Operation> {
   /** Counts an item as `SloBreach` does. Items may come in any order. `hasFailed` is true if it ended with an error. */
   add(at: Micros, miss: T | undefined, missedAt = at, hasFailed = false): void {
     const step = this.stepAt(at);
-    step.add(miss, missedAt);
+    step.add(at, miss, missedAt);
     if (hasFailed) step.failed++;
   }
 
   /** Counts a request that hung or was never sent. */
   addUnanswered(at: Micros): void {
-    this.stepAt(at).unanswered++;
+    this.stepAt(at).addUnanswered(at);
   }
 
   /** Returns the first misses of the worst window, and none from before a fault that it needs to break the budget. */
   onset(budget: Budget): Onset<T> {
     const { from, steps } = this.worst();
-    const all = [...this.steps.values()].sort((a, b) => a.to - b.to);
     const misses = steps.flatMap((step) => step.misses[0] ?? []);
-    return afterNeededFault({ misses, at: misses[0]?.at ?? from }, steps, all, budget);
+    return afterNeededFault({ misses, at: misses[0]?.at ?? from }, steps, this.filled, budget);
+  }
+
+  /** The steps that have items, in order. */
+  get filled(): readonly MissBin<T>[] {
+    return [...this.steps.values()].sort((a, b) => a.to - b.to);
   }
 
   /** Returns the first window with the highest fraction of bad items. Windows do not extend beyond the load, unless it is shorter. */

@@ -102,6 +102,20 @@ export interface Measurement {
   readonly within?: Micros;
 }
 
+/** The time in which faults made requests miss an SLO. */
+export interface Outage {
+  /** The length of the longest one, in µs. */
+  readonly lengthUs: Micros;
+  /** `by itself`: it did not wait for the end of a fault. `never`: it lasts when the run ends. */
+  readonly end: 'by itself' | 'with the fault' | 'never';
+  /** The fraction of the requests in that time that missed the SLO. */
+  readonly share: number;
+  /** The number of such runs in 30 days that the error budget affords, at this load. */
+  readonly perMonth: number;
+  /** The longest outage that the scenario accepts, in µs. */
+  readonly limitUs?: Micros;
+}
+
 /** The result of one check for one run. */
 export interface Verdict {
   /** The title of the check. */
@@ -128,6 +142,8 @@ export interface Verdict {
   readonly witness?: Witness;
   /** The measured value and its threshold, for checks that have one. */
   readonly measured?: Measurement;
+  /** For an SLO that faults have made the run miss, their outage. */
+  readonly outage?: Outage;
   /** The number of accepted requests or messages that were still waiting to be processed when the run ended. They are not lost. */
   readonly pending?: number;
   /** The reasons why that work may never be done. */

@@ -81,6 +81,11 @@ export interface SteadyStateOptions {
    * @defaultValue None.
    */
   readonly recovery?: { readonly within: Duration; readonly disturbances?: readonly PlannedDisturbance[] };
+  /**
+   * The longest outage that a fault may cause. The requests in it do not count towards the SLOs.
+   * @defaultValue All requests count.
+   */
+  readonly maxOutage?: Duration;
 }
 
 const OPTIONS: OptionFields<SteadyStateOptions> = {
@@ -98,6 +103,7 @@ const OPTIONS: OptionFields<SteadyStateOptions> = {
   window: true,
   failsByChance: 'true or false',
   recovery: true,
+  maxOutage: true,
 };
 
 const ROLLOUT: OptionFields<ExpectedRollout> = {
@@ -129,6 +135,7 @@ export interface LoadPlan {
   readonly window: Micros;
   readonly failsByChance: boolean;
   readonly recovery: Micros | undefined;
+  readonly maxOutage: Micros | undefined;
   readonly disturbances: readonly { readonly at: Micros; readonly until: Micros; readonly id: string | undefined }[];
 }
 
@@ -146,6 +153,7 @@ export function loadPlanOf(options: SteadyStateOptions): LoadPlan {
       until: time(one.until ?? one.at, 'recovery.disturbances.until'),
       id: one.node?.id,
     })),
+    maxOutage: options.maxOutage === undefined ? undefined : time(options.maxOutage, 'maxOutage'),
     drifts: options.drifts ?? false,
     durationParam: options.durationParam,
     untilParams: options.untilParams ?? [],

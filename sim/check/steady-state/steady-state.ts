@@ -101,6 +101,10 @@ class SteadyState implements SteadyStateRules {
     this.exceptions = exceptions;
   }
 
+  get maxOutage(): Micros | undefined {
+    return this.plan.maxOutage;
+  }
+
   get watched(): readonly string[] {
     return this.plan.rollouts.map(({ id }) => id);
   }

@@ -12,6 +12,8 @@ export interface NodeLocation {
   readonly region: string;
   /** @internal Set if the node is no machine, so that no outage affects it. */
   readonly isHosted?: boolean;
+  /** @internal Set for a managed service, which spans the zones of its region. */
+  readonly isManaged?: boolean;
 }
 
 /** The names of the nodes, zones and regions that faults may target. */
@@ -119,6 +121,7 @@ export const nodesInside = <T extends NodeLocation>(
   places.filter(
     (place) =>
       place.isHosted !== true &&
+      (place.isManaged !== true || fault.zone === undefined) &&
       (fault.zone === undefined || place.zone === fault.zone) &&
       (fault.region === undefined || place.region === fault.region),
   );

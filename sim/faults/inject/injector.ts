@@ -159,7 +159,10 @@ export class Injector {
       case 'region-outage':
         return this.takeDown(
           force,
-          nodesInside(fault, world.nodes).filter(({ component }) => component?.hostedBy === undefined),
+          nodesInside(fault, world.nodes).filter(
+            ({ component }) =>
+              component?.hostedBy === undefined && !(component?.isManaged && fault.kind === 'zone-outage'),
+          ),
           fault.mode,
         );
       case 'correlated':

@@ -5,7 +5,7 @@
 import type { Micros } from '../../base/time.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import type { FaultFamily } from '../core/family.ts';
-import type { ResolvedLimits } from './limits.ts';
+import { OF_MANAGED, type ResolvedLimits } from './limits.ts';
 import type { NemesisNode, NemesisTopology } from './topology.ts';
 
 /** The interval in which a fault is active. */
@@ -62,8 +62,9 @@ export class Arena {
     return (this.limits.families?.includes(family) ?? true) && this.targets(family).length > 0;
   }
 
-  protected allows({ id, role, hasProcess }: NemesisNode, family: FaultFamily): boolean {
+  protected allows({ id, role, hasProcess, isManaged }: NemesisNode, family: FaultFamily): boolean {
     const { spare, roles } = this.limits;
+    if (isManaged && !OF_MANAGED.includes(family)) return false;
     return !spare.has(id) && (roles[role]?.includes(family) ?? true) && (family !== 'shutdown' || hasProcess === true);
   }
 

@@ -7,7 +7,7 @@ import { durationText, ms, parseDuration, type Duration, type Micros } from '../
 import { TIMING_KINDS, TIMING_LIMITS, type TimingKind, type TimingBounds } from '../../base/timing-kinds.ts';
 import { FAULT_KINDS, type Fault, type FaultKind } from '../core/fault.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../core/family.ts';
-import type { NemesisTopology } from './topology.ts';
+import type { NemesisNode, NemesisTopology } from './topology.ts';
 
 /** The possible effects of a generated bad version: failing requests, slowing down, or crashing repeatedly. */
 export const RELEASE_EFFECTS = ['errors', 'slow', 'dies'] as const;
@@ -85,6 +85,12 @@ export interface NemesisLimits {
    */
   readonly maxFaults?: number;
   /**
+   * The largest number of failed machines, links or zones under which a missed SLO is a finding. Under other faults, such as
+   * traffic spikes, a search only lists the misses from which the system recovers. It then also tries each single failure.
+   * @defaultValue SLOs apply under all faults.
+   */
+  readonly maxSloFailures?: number;
+  /**
    * The assumed largest difference between any two wall clocks, including accumulated drift. It bounds the generated faults.
    * The option `clock` of a node comes on top.
    * @defaultValue No limit.
@@ -127,6 +133,7 @@ const LIMITS = [
   'minDuration',
   'maxDuration',
   'maxFaults',
+  'maxSloFailures',
   ...Object.values(TIMING_LIMITS),
 ] as const satisfies readonly (keyof NemesisLimits)[];
 
@@ -143,6 +150,13 @@ export const DEFAULT_ROLES: Readonly<Record<string, readonly FaultFamily[]>> = {
 /** Returns whether the nodes of a role stand for something that cannot fail by itself. */
 export const isExemptRole = (role: string): boolean =>
   Object.hasOwn(DEFAULT_ROLES, role) && DEFAULT_ROLES[role]?.length === 0;
+
+/** The families that can affect a managed service. */
+export const OF_MANAGED: readonly FaultFamily[] = ['load', 'delay'];
+
+/** Returns whether a node is one of the system's own machines, which can fail by itself. */
+export const isMachine = ({ role, isHosted, isManaged }: NemesisNode): boolean =>
+  role !== 'client' && !isHosted && !isManaged && !isExemptRole(role);
 
 /** The limits for one topology, with all defaults filled in. */
 export interface ResolvedLimits {
@@ -241,6 +255,7 @@ export function resolveLimits(
   const { maxConcurrentDown = 'minority' } = limits;
   wholeOr(maxConcurrentDown, 0, 'limits.maxConcurrentDown', 'minority');
   wholeOr(limits.maxFaults, 0, 'limits.maxFaults');
+  wholeOr(limits.maxSloFailures, 1, 'limits.maxSloFailures');
   const span = (value: Duration | undefined, field: string, fallback: Micros): Micros =>
     value === undefined ? fallback : parseDuration(value, `limits.${field}`);
   const begin = span(limits.quietBefore, 'quietBefore', usualQuietBefore(end));

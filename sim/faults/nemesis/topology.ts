@@ -11,6 +11,10 @@ export interface NemesisNode {
   readonly component?: string;
   /** @internal Set if the node is no machine, and stands for code that runs on other nodes. */
   readonly isHosted?: true;
+  /** @internal See `NodeComponent`. */
+  readonly isManaged?: true;
+  /** @internal */
+  readonly hasPrimary?: true;
   /** The versions that the node can run, starting with its initial one. */
   readonly versions?: readonly string[];
   /** The fault points that the node's actor declares. */

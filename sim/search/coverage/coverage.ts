@@ -11,6 +11,7 @@ import { FAULT_FAMILIES, type FaultFamily } from '../../faults/core/family.ts';
 import type { RunResult } from '../../run/result.ts';
 import { mergeCalls, type CallCoverage } from './call-coverage.ts';
 import { effectOf, familyOf } from '../../faults/core/traits.ts';
+import { mergeFailureOutages, type FailureOutage } from './failure-outages.ts';
 import { faultTimesOf, mergeFaultTimes, type FaultTimes } from './fault-times.ts';
 import { addCounts, sortedCounts, type Counts, type CountTree } from './merge.ts';
 import type { SessionSummary } from '../../run/session-summary.ts';
@@ -60,6 +61,8 @@ export interface Coverage {
   readonly routeWarnings?: readonly SearchedWarning[];
   /** The lost or repeated work that no check covers. Absent if there is none. */
   readonly workWarnings?: readonly WorkWarning[];
+  /** The outage of each single failure that the search has tried. Only a scenario with `maxSloFailures` has them. */
+  readonly outages?: readonly FailureOutage[];
   /** When faults were injected. Absent if there were none, and in search files from before release 0.6.0. */
   readonly faultTimes?: FaultTimes;
   /** The mistakes in the code of actors. Absent if there are none. */
@@ -108,8 +111,18 @@ export class CoverageSum {
   private details: Partial<Coverage> = {};
 
   add(coverage: Coverage): this {
-    const { vacuity, faultTimes, workWarnings, actorWarnings, reasons, sessions, routeWarnings, calls, ...counts } =
-      coverage;
+    const {
+      vacuity,
+      faultTimes,
+      workWarnings,
+      actorWarnings,
+      reasons,
+      sessions,
+      routeWarnings,
+      calls,
+      outages,
+      ...counts
+    } = coverage;
     const { details } = this;
     const before = this.schedules > 0 ? details.vacuity : vacuity;
     const common = counts.schedules > 0 ? mergeVacuity(before, vacuity) : before;
@@ -120,6 +133,7 @@ export class CoverageSum {
       ...mergeList('workWarnings', details, workWarnings, mergeWorkWarnings),
       ...mergeList('actorWarnings', details, actorWarnings, mergeActorWarnings),
       ...mergeList('reasons', details, reasons, mergeReasons),
+      ...mergeList('outages', details, outages, mergeFailureOutages),
       ...mergeList('sessions', details, sessions, mergeSessions),
       ...mergeList('routeWarnings', details, routeWarnings, mergeRouteWarnings),
       ...((details.calls ?? calls) && { calls: mergeCalls([...(details.calls ?? []), ...(calls ?? [])]) }),

@@ -53,7 +53,8 @@ export class Neighbourhood extends SearchSpace {
     const { seed } = options;
     const { params, finding } = repro;
     const profile = profileNamed('mixed');
-    super(scenario, { seed, params, profile });
+    // A repro is judged under its own faults, however many they are.
+    super(scenario, { seed, params, profile, singleFamilies: false });
     this.repro = repro;
     this.own = options;
     const { topology, limits } = extendedNemesis(this.nemesis, conditionsOf(repro.seed).extension);

@@ -92,6 +92,7 @@ export function describe(
     signature: signatureOf({ property, way: kind?.way ?? '' }, verdict, trial.faults, nodes),
     impact: impactOf(verdict, kind?.way, objectives),
     ...(neverHeals(verdict, trial.faults) && { neverHeals: true as const }),
+    ...(result?.defaults && { defaults: result.defaults }),
     ...(alsoViolates.length > 0 && { alsoViolates }),
     message: verdict?.message ?? (thrown && errorText(thrown)) ?? property,
     ...(at === undefined ? {} : { at }),

@@ -370,7 +370,7 @@ function serviceImpact({ space, runs, property }: Inquiry, shrunk: Shrunk, isTho
   const verdict = result.verdicts.find((one) => isCheckNamed(one, property));
   if (verdict?.kind === 'slo') {
     const drawn = remainingOf(shrunk.drawn, shrunk.minimised);
-    return describeSloFailure({ trial, result, verdict, drawn, topology: space.nemesis.topology }, runs, isThorough);
+    return describeSloFailure({ trial, result, verdict, drawn, nemesis: space.nemesis }, runs, isThorough);
   }
   if (!isThorough || !hasSlo(result) || trial.faults.length === 0) return {};
   // Shrinking has reduced the load and perhaps the nodes, which recovery depends on.

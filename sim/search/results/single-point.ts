@@ -2,7 +2,7 @@
 import { crash } from '../../faults/constructors/index.ts';
 import { schedule } from '../../faults/core/schedule.ts';
 import { targetsOf } from '../../faults/core/targets.ts';
-import { isExemptRole } from '../../faults/nemesis/limits.ts';
+import { isMachine } from '../../faults/nemesis/limits.ts';
 import type { NemesisNode, NemesisTopology } from '../../faults/nemesis/topology.ts';
 import { baselineService, defaultWindow, isDown, serviceDuring } from '../../run/outage.ts';
 import { componentOf } from '../trials/signature.ts';
@@ -28,7 +28,7 @@ export interface SinglePointQuestion {
  */
 export function singlePointOf(question: SinglePointQuestion): string | undefined {
   const { trial, topology } = question;
-  const servers = topology.nodes.filter(({ role, isHosted }) => role !== 'client' && !isHosted && !isExemptRole(role));
+  const servers = topology.nodes.filter(isMachine);
   const hit = trial.faults.map((fault) => {
     const named = targetsOf(fault);
     const targets = named.length > 0 ? named : targetsOf(fault, topology.nodes);

@@ -11,6 +11,8 @@ import {
   isOverloaded,
   type Aftermath,
 } from '../../run/aftermath.ts';
+import type { NemesisOf } from '../../run/topology-of.ts';
+import { isOpenOutage, withLongFailure } from '../trials/long-failure.ts';
 import type { RunResult } from '../../run/result.ts';
 import { placesOf } from '../known/fault-pattern.ts';
 import { groupOf } from '../trials/fault-places.ts';
@@ -61,17 +63,25 @@ export interface SloFailure {
   readonly verdict: Verdict;
   /** The remaining faults, as they were generated. */
   readonly drawn: FaultSchedule;
-  readonly topology: NemesisTopology;
+  readonly nemesis: NemesisOf;
 }
 
 type SloFields = Pick<
   Finding,
-  'signature' | 'recovery' | 'measuresRecovery' | 'singlePointOfFailure' | 'severity' | 'triggers' | 'affectsClients'
+  | 'signature'
+  | 'outage'
+  | 'recovery'
+  | 'measuresRecovery'
+  | 'singlePointOfFailure'
+  | 'severity'
+  | 'triggers'
+  | 'affectsClients'
 >;
 
 /** Returns the fields that a finding has if its check is an SLO. It looks for a single point of failure only if `probes`. */
 export function describeSloFailure(failure: SloFailure, runs: TrialRuns, probes: boolean): SloFields {
-  const { trial, result, verdict, topology } = failure;
+  const { trial, result, verdict, nemesis } = failure;
+  const { topology } = nemesis;
   const { faults } = trial;
   const { check: property } = verdict;
   const trigger = triggerOf(failure);
@@ -83,6 +93,7 @@ export function describeSloFailure(failure: SloFailure, runs: TrialRuns, probes:
   const common = {
     severity: trigger.severity,
     triggers: [trigger],
+    ...outageOf(failure, probes ? runs : undefined),
     ...(measuresRecovery && { measuresRecovery }),
     ...(affectsClients && { affectsClients }),
   };
@@ -101,6 +112,17 @@ export function describeSloFailure(failure: SloFailure, runs: TrialRuns, probes:
     : { ...common, recovery, singlePointOfFailure: node, signature: `single point of failure · ${node}` };
 }
 
+/** Shrinking has shortened the fault until it barely misses the SLO, so the outage is measured with a long one. */
+function outageOf({ trial, result, verdict, nemesis }: SloFailure, runs?: TrialRuns): Pick<Finding, 'outage'> {
+  if (verdict.outage === undefined) return {};
+  const { seed, params, faults } = trial;
+  const isMeasured = isOpenOutage(verdict) && nemesis.limits.maxSloFailures !== undefined;
+  const longer = isMeasured ? withLongFailure({ seed, params, faults }, verdict.outage, nemesis) : undefined;
+  const later = longer && runs?.of(longer).result?.verdicts.find(({ check }) => check === verdict.check);
+  const deadline = result.verdicts.find(({ measured }) => measured?.metric === 'recovery time')?.measured?.threshold;
+  return { outage: { ...(later?.outage ?? verdict.outage), ...(deadline !== undefined && { recoveryUs: deadline }) } };
+}
+
 /** Returns the components that faults hit. Clients are listed only if the faults hit nothing else. */
 function componentsOf(faults: FaultSchedule, { nodes }: NemesisTopology): readonly string[] {
   const hit = faults.flatMap((fault) => affectedNodes(fault, nodes));
@@ -108,7 +130,7 @@ function componentsOf(faults: FaultSchedule, { nodes }: NemesisTopology): readon
   return [...new Set((servers.length > 0 ? servers : hit).map(componentOf))].sort();
 }
 
-function triggerOf({ trial: { seed, faults }, verdict, drawn, topology }: SloFailure): Trigger {
+function triggerOf({ trial: { seed, faults }, verdict, drawn, nemesis: { topology } }: SloFailure): Trigger {
   // Shrinking can change the kind of a fault, but other schedules contain it as it was generated.
   const causes = faults.flatMap((fault) =>
     componentCauses([fault], topology.nodes, drawn.find(({ id }) => id === fault.id)?.kind),

@@ -2,6 +2,7 @@
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/values/json.ts';
 import type { ViolationIdentity } from '../../base/violation-identity.ts';
+import type { Outage } from '../../check/core/verdict.ts';
 import type { Aftermath } from '../../run/aftermath.ts';
 import type { Repro } from '../../run/repro.ts';
 import type { Oracle, Suspect, UntestedSubject } from '../../world/experiment.ts';
@@ -81,6 +82,8 @@ export interface Finding extends FaultPlaces {
   readonly impact?: 'safety' | 'outage' | 'slo';
   /** Set if the check is about the time after the faults, and one of the repro's faults never heals. */
   readonly neverHeals?: true;
+  /** The defaults of a design on which the failure can depend. See `RunResult.defaults`. */
+  readonly defaults?: readonly string[];
   /** The skew, drift, pause or delay that the repro needs. Absent if it needs none, or if that was not tested. */
   readonly timing?: readonly TimingNeed[];
   /** The other checks that the repro violates. Absent if there are none. */
@@ -145,6 +148,8 @@ export interface Finding extends FaultPlaces {
   readonly repro?: Repro;
   /** Whether and when goodput recovered from the shrunk faults, at full load. Only scenarios with SLOs have it. */
   readonly recovery?: Aftermath;
+  /** For a missed SLO, the outage if its fault lasts long. `recoveryUs` is the deadline of the scenario's recovery check. */
+  readonly outage?: Outage & { readonly recoveryUs?: number };
   /** Set if the violated check measures recovery itself, so that `message` has the time. */
   readonly measuresRecovery?: true;
   /** The size of the shrunk faults. Only the failure of an SLO has it. */

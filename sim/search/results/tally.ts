@@ -2,7 +2,8 @@
 import { groupBy } from '../../base/collections.ts';
 import { byName } from '../../base/by-name.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../../faults/core/family.ts';
-import { resolveLimits } from '../../faults/nemesis/limits.ts';
+import { OF_MANAGED, resolveLimits } from '../../faults/nemesis/limits.ts';
+import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { VERSION } from '../../run/version.ts';
@@ -135,11 +136,16 @@ export function subjectOf(
   };
 }
 
+const mayAffect = ({ isManaged }: NemesisNode, family: FaultFamily): boolean =>
+  !isManaged || OF_MANAGED.includes(family);
+
 function reachByComponent({ nemesis: { topology, limits } }: SearchSpace, byRole: FaultReach): FaultReach {
   const reach = byName<FaultReach[string]>();
   for (const [component, nodes] of groupBy(topology.nodes, groupOf)) {
     const exposed = nodes.filter(({ id }) => limits.spare?.includes(id) !== true);
-    reach[component] = FAULT_FAMILIES.filter((family) => exposed.some(({ role }) => byRole[role]?.includes(family)));
+    reach[component] = FAULT_FAMILIES.filter((family) =>
+      exposed.some((node) => mayAffect(node, family) && byRole[node.role]?.includes(family)),
+    );
   }
   return reach;
 }
@@ -167,6 +173,7 @@ function reachOf({ nemesis: { topology, limits } }: SearchSpace, profiles: reado
   for (const [role, nodes] of groupBy(topology.nodes, (node) => node.role)) {
     const lists = allowed.map(({ profile, families, roles }) => [profile.families, families, roles[role]]);
     const isAllowed = (family: FaultFamily): boolean =>
+      nodes.some((node) => mayAffect(node, family)) &&
       lists.some((all) => all.every((list) => list?.includes(family) ?? true));
     reach[role] = nodes.every(({ id }) => limits.spare?.includes(id)) ? [] : FAULT_FAMILIES.filter(isAllowed);
   }

@@ -26,15 +26,21 @@ export class MixedSearch {
     const { profiles } = this.options;
     const drill = drillTurns(profiles);
     const reactive = reactiveTurns(profiles);
-    this.turns = { random: profiles, reactive, storm: reactive, drill, timer: drill, faultless: drill };
+    const single = profiles.filter(({ unrestricted }) => !unrestricted);
+    this.turns = { random: profiles, reactive, storm: reactive, drill, timer: drill, faultless: drill, single };
   }
 
   /** Returns the space of the profile whose turn it is at this index. */
   spaceAt(index: number): SearchSpace {
     const { profiles, ...rest } = this.options;
     const skewsClocks = profiles.some(({ families }) => families.includes('clock'));
+    const singleFamilies = this.turns.single.flatMap(({ families }) => families);
     const spaceOf = (profile: NemesisProfile): SearchSpace =>
-      valueAt(this.spaces, profile, () => new SearchSpace(this.scenario, { ...rest, profile, skewsClocks }));
+      valueAt(
+        this.spaces,
+        profile,
+        () => new SearchSpace(this.scenario, { ...rest, profile, skewsClocks, singleFamilies }),
+      );
     const { source, k } = spaceOf(profiles[0] as NemesisProfile).turnAt(index);
     const turns = this.turns[source];
     return spaceOf(turns[k % turns.length] as NemesisProfile);

@@ -4,6 +4,7 @@
  */
 import { byName } from '../../base/by-name.ts';
 import type { TimingBounds } from '../../base/timing-kinds.ts';
+import { isObjective } from '../../check/core/applicability.ts';
 import type { FaultKind } from '../../faults/core/fault.ts';
 import { Arena } from '../../faults/nemesis/arena.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../../faults/core/family.ts';
@@ -33,6 +34,8 @@ export interface SearchRestrictions {
   readonly onlyKinds?: readonly FaultKind[];
   /** The largest skew, pause and delay in µs, and drift in ppm, that the scenario assumes. Absent if it assumes none. */
   readonly timing?: TimingBounds;
+  /** The number of failures under which the SLOs were judged. Absent if they were under all faults, or if there are none. */
+  readonly maxSloFailures?: number;
   /** @internal Set if custom actors never crash only because their role is `client`. */
   readonly sparesClients?: true;
 }
@@ -53,6 +56,7 @@ export function restrictionsOf(nemesis: NemesisOf, searched: readonly NemesisPro
     const removed = families.filter((family) => isRemoved(family) && usual.targets(family).length > 0);
     if (removed.length > 0) removedFaults[name] = removed;
   }
+  const { maxSloFailures } = limits;
   const timing = timingBoundsOf(limits);
   const sparedNodes = limits.spare ?? [];
   const drawn = FAULT_FAMILIES.filter(
@@ -88,6 +92,7 @@ export function restrictionsOf(nemesis: NemesisOf, searched: readonly NemesisPro
     keepsNodesUp: limits.maxConcurrentDown === 0 && searched.some(({ unrestricted }) => !unrestricted),
     ...(limits.kinds !== undefined && limits.kinds.length > 0 && { onlyKinds: limits.kinds }),
     ...(Object.keys(timing).length > 0 && { timing }),
+    ...(maxSloFailures !== undefined && nemesis.requirements().checks.some(isObjective) && { maxSloFailures }),
     ...(sparesClients && { sparesClients }),
   };
 }

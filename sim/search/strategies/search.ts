@@ -13,6 +13,8 @@ import { oneOf } from '../../base/one-of.ts';
 import { withExtension, type Extension } from '../../base/run-seed.ts';
 import { isObjective } from '../../check/core/applicability.ts';
 import type { Check } from '../../check/core/check.ts';
+import type { FaultFamily } from '../../faults/core/family.ts';
+import type { Fault } from '../../faults/core/fault.ts';
 import { parseSchedule, schedule } from '../../faults/core/schedule.ts';
 import { resolveLimits, usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
@@ -34,6 +36,10 @@ import { withWorld } from '../../run/with-world.ts';
 import { extendedNemesis, nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
 import { isFailure, ownRun, withEvidence } from './own-run.ts';
 import { outcomeFrom, type SearchOutcome } from '../coverage/outcome.ts';
+import { failureOutage } from '../coverage/failure-outages.ts';
+import { isOpenOutage, withLongFailure, worstOutage } from '../trials/long-failure.ts';
+import { countFailures } from '../trials/several-failures.ts';
+import { singleFailures } from './single-failures.ts';
 import { surveyPace, type Pace } from '../slow/pace.ts';
 import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts';
 import type { StormPlan } from './storm.ts';
@@ -102,6 +108,12 @@ export interface SearchOptions {
    * @internal
    */
   readonly skewsClocks?: boolean;
+  /**
+   * The families of the single failures to try: those of all healing profiles of the same search. With `false`, the SLOs
+   * apply under all faults, whatever the scenario's limits say.
+   * @internal
+   */
+  readonly singleFamilies?: readonly FaultFamily[] | false;
 }
 
 export const SEARCH_OPTIONS: OptionFields<SearchOptions> = {
@@ -114,6 +126,7 @@ export const SEARCH_OPTIONS: OptionFields<SearchOptions> = {
   step: true,
   freeze: true,
   skewsClocks: true,
+  singleFamilies: true,
 };
 
 export type StormOrigin = NonNullable<NonNullable<Repro['finding']>['storm']>;
@@ -168,6 +181,9 @@ export class SearchSpace {
   readonly params: Readonly<Record<string, unknown>>;
   /** @internal The names of the SLOs, which a storm does not evaluate. */
   readonly objectives: readonly string[];
+  /** The limit of the scenario that applies to this search. */
+  readonly #maxSloFailures: number | undefined;
+  readonly #singles: readonly Fault[];
   #plan: SystematicPlan | undefined;
   #pace: Pace | undefined;
   readonly #surveyed: (() => Survey) | undefined;
@@ -190,8 +206,17 @@ export class SearchSpace {
     this.params = readParams(scenario.params, options.params);
     this.nemesis = nemesisOf(scenario, this.params);
     const { declared, topology } = this.nemesis;
-    this.scenario = hasPrograms(topology) ? scenario : withReview(scenario, this.params, this.nemesis);
     const requirements = this.nemesis.requirements();
+    const { singleFamilies = profile.unrestricted ? [] : profile.families } = options;
+    // A measurement of one kind of timing needs its own faults.
+    const isLimited =
+      singleFamilies !== false && declared.stressed === undefined && requirements.checks.some(isObjective);
+    this.#maxSloFailures = isLimited ? declared.maxSloFailures : undefined;
+    this.#singles =
+      isLimited && declared.maxSloFailures !== undefined ? singleFailures(this.nemesis, singleFamilies) : [];
+    this.scenario = hasPrograms(topology)
+      ? scenario
+      : withReview(scenario, this.params, this.nemesis, this.#maxSloFailures);
     const keepsLength = declared.quietAfter !== undefined || this.safetyOnly;
     this.extension = keepsLength ? { by: 0, hasLoad: false } : extensionFor(requirements);
     // The load of programs ends with their declared quiet time, and their checks need it.
@@ -224,7 +249,8 @@ export class SearchSpace {
 
   /** Returns the seed of the run with this index, such as `<seed>/k` for random schedule k. */
   seedAt(index: number): string {
-    return withExtension(runSeedOf(this.options.seed, this.strategy, index, this.subject), this.extensionAt(index));
+    const seed = runSeedOf(this.options.seed, this.strategy, index, this.subject, this.#singles.length);
+    return withExtension(seed, this.extensionAt(index));
   }
 
   /**
@@ -245,7 +271,7 @@ export class SearchSpace {
 
   /** @internal */
   turnAt(index: number): Turn {
-    return turnOf(this.strategy, index, this.subject);
+    return turnOf(this.strategy, index, this.subject, this.#singles.length);
   }
 
   /** @internal */
@@ -337,7 +363,7 @@ export class SearchSpace {
   /** @internal */
   protected ownRunAt(index: number, scenario: Scenario): Decided | undefined {
     const own = index === 0 ? ownRun(scenario, this.params, this.nemesis) : undefined;
-    return own && this.decided(own, scenario);
+    return own && decidedByLongerRun(scenario, this.extensible, own);
   }
 
   /**
@@ -380,11 +406,29 @@ export class SearchSpace {
     if (failuresOf(run.outcome, this.safetyOnly).length > 0) keep?.(run.trial, run.outcome);
     const withinDuration = withoutExtensionEffects(scenario, run.trial, run.outcome);
     const decided = this.decided({ ...run, outcome: withinDuration }, scenario);
-    const outcome = {
+    let outcome = {
       ...this.outcomeOf(index, decided.trial, decided.outcome),
       digest: run.outcome.result?.digest ?? '',
     };
+    if (this.turnAt(index).source === 'single') {
+      const long = this.#withLongFailure(decided, scenario);
+      const faultless = (): Attempt => attempt(scenario, { ...long.trial, faults: [] });
+      const outages = long.trial.faults.map((fault) => failureOutage(fault, long.outcome, faultless));
+      outcome = { ...outcome, coverage: { ...outcome.coverage, outages } };
+    }
     return this.plan?.complete(outcome) ?? outcome;
+  }
+
+  /** Repeats a single failure for longer if its outage has not ended by itself. */
+  #withLongFailure(run: Decided, scenario: Scenario): Decided {
+    const { trial, outcome } = run;
+    const worst = this.safetyOnly ? undefined : worstOutage(outcome);
+    if (worst?.outage === undefined || !isOpenOutage(worst)) return run;
+    if (countFailures(trial.faults, this.nemesis.topology.nodes) > (this.#maxSloFailures ?? Infinity)) return run;
+    const longer = withLongFailure(trial, worst.outage, this.nemesis);
+    const later = longer && attempt(scenario, longer);
+    // A longer run can exceed a limit of the scenario.
+    return longer === undefined || later?.result === undefined ? run : { trial: longer, outcome: later };
   }
 
   /** Chooses the faults and runs them. A pilot run does both at once if it can. */
@@ -415,11 +459,12 @@ export class SearchSpace {
   }
 
   /**
-   * Returns the trial of a schedule, with a longer run if only that shows a violation.
+   * Returns the trial of a schedule, with a longer run or a longer fault if only that shows a violation.
    * @internal
    */
   decided(run: Decided, scenario: Scenario): Decided {
-    return decidedByLongerRun(scenario, this.extensible, run);
+    const longer = decidedByLongerRun(scenario, this.extensible, run);
+    return failuresOf(longer.outcome, this.safetyOnly).length > 0 ? longer : this.#withLongFailure(longer, scenario);
   }
 
   /** @internal */
@@ -455,6 +500,7 @@ export class SearchSpace {
   /** @internal */
   protected pilotingAt(index: number): Piloting {
     const { source, k } = this.turnAt(index);
+    if (source === 'single') return { complete: () => schedule(this.#singles.slice(k, k + 1)) };
     return this.sourcesAt(index)[source](k);
   }
 

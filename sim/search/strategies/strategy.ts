@@ -25,7 +25,7 @@ export const effectiveStrategy = (strategy: SearchStrategy, profiles: readonly s
 
 /** How a schedule is generated, and its number among those that are generated that way. */
 export interface Turn {
-  readonly source: 'random' | 'reactive' | 'storm' | 'drill' | 'timer' | 'faultless';
+  readonly source: 'random' | 'reactive' | 'storm' | 'drill' | 'timer' | 'faultless' | 'single';
   readonly k: number;
 }
 
@@ -95,8 +95,14 @@ const PHASES: Readonly<Record<Subject, readonly Phase[]>> = {
   programs: PROGRAM_PHASES,
 };
 
-export function turnOf(strategy: EffectiveStrategy, index: number, subject: Subject): Turn {
+/** Every second turn tries one of the `singles` single failures, until none is left. */
+export function turnOf(strategy: EffectiveStrategy, index: number, subject: Subject, singles = 0): Turn {
   if (strategy !== 'alternate') return { source: strategy === 'systematic' ? 'random' : strategy, k: index };
+  if (index < 2 * singles && index % 2 === 0) return { source: 'single', k: index / 2 };
+  return phaseTurnOf(index - Math.min(singles, Math.ceil(index / 2)), subject);
+}
+
+function phaseTurnOf(index: number, subject: Subject): Turn {
   const earlier: Source[] = [];
   for (const { sources, rounds } of PHASES[subject]) {
     const offset = index - earlier.length;
@@ -120,6 +126,7 @@ const UNEXTENDED: Readonly<Record<Source, number>> = {
   drill: 22,
   timer: 4,
   faultless: Infinity,
+  single: Infinity,
 };
 
 /**
@@ -139,15 +146,22 @@ const PREFIXES: Readonly<Record<Source, string>> = {
   drill: 'd',
   timer: 'e',
   faultless: 'n',
+  single: 'one',
 };
 
 /**
  * Returns the seed of the run with this index, without its extension: `<seed>/k` for random schedule k, `<seed>/rk` for
  * reactive schedule k, and so on. Every systematic schedule has `<seed>/s`. A `t` after the slash varies the timing.
  */
-export function runSeedOf(seed: string, strategy: EffectiveStrategy, index: number, subject: Subject): string {
+export function runSeedOf(
+  seed: string,
+  strategy: EffectiveStrategy,
+  index: number,
+  subject: Subject,
+  singles = 0,
+): string {
   if (strategy === 'systematic') return `${seed}/s`;
-  const { source, k } = turnOf(strategy, index, subject);
+  const { source, k } = turnOf(strategy, index, subject, singles);
   const mayVary = subject === 'programs' && (source !== 'drill' || k > 0);
   const isVaried = mayVary && (source === 'faultless' || (strategy === 'alternate' && k % 2 === 0));
   return `${seed}/${isVaried ? 't' : ''}${PREFIXES[source]}${k}`;

@@ -6,11 +6,13 @@ import type { FinishedRun, Scenario } from '../../run/scenario.ts';
 import { nemesisOf, type NemesisOf } from '../../run/topology-of.ts';
 import { withoutCutOffs } from './cut-off-minority.ts';
 import { withoutPartialFailures } from './partial-failure.ts';
+import { withoutSeveralFailures } from './several-failures.ts';
 import { withoutTotalOutages, type Layout } from './total-outage.ts';
 
-function review(given: readonly Verdict[], run: FinishedRun, nemesis: NemesisOf): readonly Verdict[] {
+function review(given: readonly Verdict[], run: FinishedRun, nemesis: NemesisOf, limit?: number): readonly Verdict[] {
   const { nodes } = nemesis.topology;
-  const verdicts = withoutCutOffs(given, run, nodes);
+  const judged = limit === undefined ? given : withoutSeveralFailures(given, run, nodes, limit);
+  const verdicts = withoutCutOffs(judged, run, nodes);
   if (!verdicts.some(({ status }) => status === 'violated')) return verdicts;
   const origins: Layout['origins'] = (scope) =>
     nemesis.origins(scope) ?? originsFromLinks(run.clients(), run.links(), nodes);
@@ -19,10 +21,20 @@ function review(given: readonly Verdict[], run: FinishedRun, nemesis: NemesisOf)
 }
 
 /** `nemesis` belongs to `params`. Shrinking also tries other values, which can change the nodes. */
-export const withReview = (scenario: Scenario, params: FinishedRun['params'], nemesis: NemesisOf): Scenario => ({
+export const withReview = (
+  scenario: Scenario,
+  params: FinishedRun['params'],
+  nemesis: NemesisOf,
+  maxSloFailures?: number,
+): Scenario => ({
   ...scenario,
   review(verdicts, run) {
     if (run.faults.length === 0 || verdicts.every(({ status }) => status === 'held')) return verdicts;
-    return review(verdicts, run, isSameData(run.params, params) ? nemesis : nemesisOf(scenario, run.params));
+    return review(
+      verdicts,
+      run,
+      isSameData(run.params, params) ? nemesis : nemesisOf(scenario, run.params),
+      maxSloFailures,
+    );
   },
 });

@@ -40,6 +40,10 @@ export function shardsOf(design, name) {
   return [...new Set(ids.map(shardOf))].map((shard) => ids.filter((id) => shardOf(id) === shard));
 }
 
+/** A managed service is no single point of failure. */
+export const isManaged = (design, id) =>
+  topologyOf(scenarioFrom(textOf(design))).nodes.some((node) => node.id === id && node.isManaged);
+
 /** A rollout adds instances for a while, so a scan during one says nothing about the design. */
 export const withoutReleases = (design) => ({
   ...design,
@@ -63,6 +67,7 @@ export function scannerOf(design) {
     const nodes = group.slice(0, 2);
     const tried = nodes.length === 1 ? singles : pairFaults(singles);
     const fault = tried.find((one) => one.kind === kind && one.nodes.join() === nodes.join());
+    if (fault === undefined) return false;
     const impact = faultImpact(scenario, fault, baseline);
     return impact.takesDown && weakPointsText([impact]).split('\n')[0].includes(nodes.join(' + '));
   };

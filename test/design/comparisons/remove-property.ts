@@ -4,7 +4,7 @@
  */
 import { expect, test } from '@jest/globals';
 import { generateDesigns, textOf } from './designs.ts';
-import { nth, scannerOf, shardsOf, statusesWithout, withOneRoute, withoutReleases } from './removal.ts';
+import { isManaged, nth, scannerOf, shardsOf, statusesWithout, withOneRoute, withoutReleases } from './removal.ts';
 
 function brokenByRemoval(design, number) {
   const name = nth(design.needs, number >> 1);
@@ -16,7 +16,7 @@ function brokenByRemoval(design, number) {
   const failures = {
     [`every check holds without ${name}`]: Object.values(others).every((status) => status === 'held'),
     [`recovery holds without ${name}`]: recovery === 'held',
-    [`weak-points misses ${kind} ${nodes.join(' + ')}`]: !isNamed(nodes, kind),
+    [`weak-points misjudges ${kind} ${nodes.join(' + ')}`]: isNamed(nodes, kind) === isManaged(steady, nodes[0]),
     [`weak-points blames the redundant ${nodes[0]}`]: nodes.length > 1 && isNamed([nodes[0]], 'kill'),
   };
   return Object.keys(failures).filter((failure) => failures[failure]);

@@ -4,7 +4,7 @@
  */
 import { expect, test } from '@jest/globals';
 import { generateDesigns, textOf } from './designs.ts';
-import { nth, scannerOf, shardsOf, statusesWithout, withOneRoute, withoutReleases } from './removal.ts';
+import { isManaged, nth, scannerOf, shardsOf, statusesWithout, withOneRoute, withoutReleases } from './removal.ts';
 
 /** A difference is sampling noise unless it occurs with each of these seeds. */
 const SEEDS = ['1', '2', '3', '4'];
@@ -91,7 +91,8 @@ function brokenByWrapping(plain, wrapped, name, number) {
   const nodes = nth(shards, number);
   if (shards.length > 1 && statusesWithout(steady, nodes).recovery === 'held')
     broken.push(`recovery holds without ${nodes}`);
-  if (!scannerOf(steady)(nodes, 'kill')) broken.push(`weak-points misses ${nodes.join(' + ')}`);
+  if (scannerOf(steady)(nodes, 'kill') === isManaged(steady, nodes[0]))
+    broken.push(`weak-points misjudges ${nodes.join(' + ')}`);
   return broken;
 }
 

@@ -1,7 +1,7 @@
 /** Compares each failover policy and replication mode with the manual. guarantees.validate.ts has the full search. */
 import { describe, expect, test } from '@jest/globals';
 import { clockFreeze, clog, crash, partition, run, type Fault } from '../../../sim/index.ts';
-import { runDesign, successRate } from '../../support/run-design.ts';
+import { runDesign, successRate } from '../../support/short-timers.ts';
 import { scenarioFor, searchFailovers, TABLE, TYPES, violatedBy, type Store } from './guarantees.ts';
 
 const violated = (store: Store, faults: readonly Fault[]) => violatedBy(scenarioFor(store), 'fixed', faults);

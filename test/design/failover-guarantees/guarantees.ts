@@ -14,7 +14,7 @@ import {
   type Fault,
   type Scenario,
 } from '../../../sim/index.ts';
-import { scenarioFrom } from '../../support/run-design.ts';
+import { scenarioFrom } from '../../support/short-timers.ts';
 
 const DECIDED = expect.stringMatching(/^(held|violated)$/);
 

@@ -1,6 +1,6 @@
 /** Designs as plain objects that tests can combine and edit, and the values that a run of one measures. */
 import { parse, stringify } from 'yaml';
-import { defineComponent, machinesOf, parseDesign, scenarioOf } from '../../../design/index.ts';
+import { defineComponent, machinesOf, parseDesign, scenarioOf, type Design } from '../../../design/index.ts';
 import { serverNode } from '../../../models/server/index.ts';
 import { run } from '../../../sim/index.ts';
 import { acceptingKeys } from '../../../harness/load/accepting.ts';
@@ -51,10 +51,10 @@ export const parsed = (design: Draft) => parseDesign(yamlOf(design), 'design');
 
 const custom = defineComponent(({ calls, options }) => serverNode({ calls, ...(options as object) }));
 
-export function runOf(design: Draft) {
+export function runOf(design: Draft, prepare = (valid: Design): Design => valid) {
   const { design: valid, problems } = parsed(design);
   if (problems.length > 0) throw new Error(problems.map(({ path, message }) => `${path}: ${message}`).join('; '));
-  const scenario = acceptingKeys(scenarioOf(valid, { custom }), ['ineffective-setting']);
+  const scenario = acceptingKeys(scenarioOf(prepare(valid), { custom }), ['ineffective-setting']);
   return { result: run(scenario, { seed: scenario.seed }), machines: machinesOf(valid) };
 }
 

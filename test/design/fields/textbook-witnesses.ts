@@ -21,6 +21,7 @@ export const TEXTBOOK_WITNESSES: Witnesses = {
     burst: ['1, 30'],
     rounding: ['down, up', LONG, 'it: { algorithm: sliding window counter }'],
     'store instances': ['1, 2', 'it: { counters: shared, instances: 2, zones: [a, b] }', fault('zone outage: a')],
+    failover: ['100ms, 5s', 'it: { counters: shared, store instances: 2 }', fault('kill: it.store.1', '1s')],
     'store timeout': ['50ms, 500ms', 'it: { counters: shared, on failure: fail open }', fault('crash: it.store')],
     per: ['null, key'],
     counters: ['local, shared'],

@@ -8,6 +8,7 @@ import { TEXTBOOK_WITNESSES } from './textbook-witnesses.ts';
 import { CACHED, fault, LONG, SWITCH, under, type Witness, type Witnesses } from './witness.ts';
 
 export const TIMES = '10ms, 300ms';
+const REQUESTS = 'none, all';
 const BUSY = 'it: { service time: 60ms }';
 const CRASH = fault('crash: it');
 const CLOCK_AHEAD = fault('clock offset: it, by: 60s');
@@ -148,6 +149,12 @@ export const COMPONENT_WITNESSES: Witnesses = {
   'projection: lag': ['0s, 300ms', `writers: { ${CONCURRENT_EVENTS} }`],
   strict: [SWITCH, 'it: { replicas: "1, sync" }', fault('crash: it.2', '1500ms')],
   'replication lag': [TIMES, REPLICATED, 'it: { read from: replicas }'],
+  'primary after write': ['null, 1s', REPLICATED, 'it: { read from: replicas }'],
+  'wait point': [
+    'after sync, after commit',
+    'it: { replicas: "1, semi-sync", semi sync timeout: 5s }, users: { keys: 1 }',
+    fault('pause: it.2', '1s'),
+  ],
   'apply time': [TIMES, REPLICATED],
   'max connections': ['1, 50', BUSY],
   engine: ['lsm, btree'],
@@ -164,6 +171,14 @@ export const COMPONENT_WITNESSES: Witnesses = {
   embedded: [SWITCH],
   retries: ['0, 2', 'it-next: { service time: 100ms, max queue: 0 }'],
   'retry on': ['unreachable, read errors', 'it-next: { error rate: 50% }'],
+  ...under('retry on.', ['it: { timeout: 200ms, outlier detection: no }'], {
+    'no connection': [REQUESTS, fault('kill: it-next.1', '1s')],
+    reset: [REQUESTS, 'it-next: { latency: 150ms }', fault('kill: it-next.1')],
+    timeout: [REQUESTS, fault('pause: it-next.1', '1s')],
+    rejection: [REQUESTS, 'it-next: { service time: 100ms, max queue: 0 }'],
+    'error response': [REQUESTS, 'it-next: { error rate: 50% }'],
+  }),
+  'total timeout': ['50ms, 2s', fault('pause: it-next.1', '1s')],
   'connect timeout': ['50ms, 500ms', fault('crash: it-next.1', '1s')],
   'health check': ['50ms, 500ms'],
   ...under('', BALANCER_CHECKS, {
@@ -226,6 +241,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
     'users: { keys: 1, calls: { it: { timeout: 100ms, retries: 9 } } }, checks: { reads: never stale }',
     fault('clog: it -> users'),
   ],
+  replicated: [SWITCH, 'it: { mtbf: 10h }'],
   'max length': ['1, 100', 'it-workers: { service time: 60ms }'],
 
   target: ['it-next, other', 'other: { type: server }'],
@@ -310,6 +326,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
   }),
   'workers: startup time': [TIMES, BUSY, 'actions: [{ scale: it, to: 3, at: 1200ms }]'],
   'workers: grace period': [TIMES, 'it: { instances: 2, latency: 200ms }, actions: [{ scale: it, to: 0, at: 1200ms }]'],
+  'extend visibility': ['no, 50ms', 'it: { latency: 300ms }, it-source: { visibility timeout: 200ms }'],
   queue: source('queue'),
   inbox: [SWITCH, 'it: { calls: { db: {} } }, db: { type: sql database }', RESTARTS],
   'cache: clock': ['monotonic, wall', CACHED, 'it: { ttl: 10s }, users: { reads: 100% }', CLOCK_AHEAD],

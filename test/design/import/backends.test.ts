@@ -1,7 +1,7 @@
 /** Groups of backends, and the servers in them that are on standby or disabled. */
 import { expect, test } from '@jest/globals';
 import { baselineRun, crash, schedule, singleFaults } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom } from '../../support/run-design.ts';
+import { runDesign, scenarioFrom } from '../../support/short-timers.ts';
 import { compose, imported } from './imported.ts';
 
 function behind(file, text) {

@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { findTerm } from '../../../design/core/terms.ts';
 import { COMPONENT_TYPES } from '../../../design/language/component-types.ts';
+import { withShortTimers } from '../../support/short-timers.ts';
 import { draft, merged, runOf } from '../fields/drafts.ts';
 import { hostOf } from '../fields/hosts.ts';
 
@@ -41,7 +42,7 @@ const SUBJECTS = COMPONENT_TYPES.flatMap((type) =>
   })),
 );
 
-export const resultOf = (design) => runOf(design).result;
+export const resultOf = (design) => runOf(design, withShortTimers).result;
 
 /** `exemptions` maps each reason to the names of types or presets, or to a test of the subject. */
 export function law(title, exemptions, declareTests) {

@@ -8,7 +8,7 @@ import { expandComponents, nodeIdsOf } from '../../../design/language/topology.t
 import { scenarioOf } from '../../../design/index.ts';
 import { run } from '../../../sim/index.ts';
 import { draft, merged, parsed } from '../fields/drafts.ts';
-import { requestsBetween, successRate } from '../../support/run-design.ts';
+import { requestsBetween, successRate } from '../../support/short-timers.ts';
 import { law, resultOf } from './law.ts';
 
 const rowOf = ({ ledger }, name) => ledger?.find(({ component }) => component === name);

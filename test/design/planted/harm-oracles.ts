@@ -1,6 +1,6 @@
 /** Brute-force oracles that say whether harm occurred. They read raw calls, the raw history and final states, and import nothing from the checks. */
 import { run } from '../../../sim/index.ts';
-import { scenarioFrom } from '../../support/run-design.ts';
+import { scenarioFrom } from '../../support/short-timers.ts';
 
 const isOf = (component, node) => node.split(/[.-]/)[0] === component;
 

@@ -14,12 +14,12 @@ test('hints do not count towards a quorum, unless it is sloppy', () => {
   expect(each(variants, 'reads: never stale', SPLIT)).toEqual(BOTH_WAYS);
 });
 
-test('on the neutral type, hinted handoff implies a sloppy quorum and says so', () => {
+test('on the neutral type too, hinted handoff leaves the quorum strict', () => {
   const texts = ['', ', sloppy quorum: yes', ', sloppy quorum: no'].map((more) =>
     ring(`dynamo, nodes: 6, hinted handoff: yes${more}`, 'reads: never stale', SPLIT),
   );
-  expect(texts.map(statusOf)).toEqual(['undecided', ...BOTH_WAYS]);
-  expect(texts.map((text) => parseDesign(`question: q${text}`, 'design').warnings.length)).toEqual([1, 0, 0]);
+  expect(texts.map(statusOf)).toEqual(['held', ...BOTH_WAYS]);
+  expect(texts.map((text) => parseDesign(`question: q${text}`, 'design').warnings.length)).toEqual([0, 0, 0]);
 });
 
 test.each([

@@ -149,7 +149,9 @@ test('shared counters survive the outage of each zone in turn', () => {
     );
   const results = [', store instances: 1', ''].map(result);
   expect(results.map(({ verdicts }) => verdicts[0].status)).toEqual(BOTH_WAYS);
-  expect(results.map((one) => total(one, 'gate', 'failed-closed') > 0)).toEqual([true, false]);
+  // The replicated store refuses requests only until it has failed over.
+  const [single, replicated] = results.map((one) => total(one, 'gate', 'failed-closed'));
+  expect(replicated).toBeLessThan(single);
 });
 
 test('the requests that a restart drops from a leaky bucket hide no later excess', () => {

@@ -1,6 +1,6 @@
 /** Runs the body of a YAML design, and reads its results. */
 import { parseDesign } from '../../../design/index.ts';
-import { runDesign } from '../../support/run-design.ts';
+import { runDesign } from '../../support/short-timers.ts';
 
 const complete = (body) => `question: q\n${/^duration:/m.test(body) ? '' : 'duration: 8s'}${body}`;
 

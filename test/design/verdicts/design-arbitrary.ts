@@ -51,7 +51,7 @@ const databaseOf = (b: Builder): string =>
       {},
       { replicas: '1, sync' },
       { replicas: '1, sync', 'replica timeout': '500ms', 'request timeout': '2s' },
-      { replicas: '1, semi-sync', 'semi sync timeout': '10s' },
+      { replicas: '1, semi-sync', 'semi sync timeout': '10s', 'wait point': 'after sync' },
       { replicas: '1, sync', strict: 'yes' },
       { replicas: '2, sync', 'failover policy': 'majority' },
     ),
@@ -79,7 +79,7 @@ const replicasOf = (b: Builder): Fields => ({
   replicas: 2,
   'replication lag': '20ms',
   ...b.pick({}, { 'apply time': '1ms' }, { region: ['east', 'west'], failover: '2s' }),
-  ...b.pick({}, { 'read from': b.pick('replicas', 'any', 'nearest') }),
+  ...b.pick({}, { 'read from': b.pick('replicas', 'any', 'nearest'), 'primary after write': '10ms' }),
 });
 
 function replicated(b: Builder, name: string, layout: Fields): Pick<Callee, 'checks' | 'isReplicated'> {

@@ -6,6 +6,7 @@ export type Groups = readonly (readonly Fields[])[];
 
 const SCALING = { 'scale up step': 4, 'replace down instances': true };
 const probe = { every: '1s', timeout: '500ms', 'failure threshold': 2, 'initial delay': '1s', queued: 'no' };
+const CAUSES = { 'no connection': 'all', reset: 'reads', timeout: 'reads', rejection: 'all', 'error response': 'none' };
 const connections = [{ 'max connections': 500 }];
 
 /** By the stored key of the type. */
@@ -52,8 +53,8 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
       },
     ],
     [{ 'panic threshold': '50%' }, { 'slow start': '2s' }],
-    [{ timeout: '2s' }, { retries: 1 }],
-    [{ 'retry on': 'errors' }, { 'retry on': 'timeouts' }, { 'connect timeout': '500ms' }],
+    [{ timeout: '2s' }, { retries: 1 }, { 'total timeout': '5s' }],
+    [{ 'retry on': 'errors' }, { 'retry on': CAUSES }, { 'connect timeout': '500ms' }],
   ],
   clients: [
     [{ skew: 'uniform' }, { skew: 1.5 }],
@@ -81,7 +82,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
   ],
   queue: [
     [{ priorities: 'yes' }, { ordered: 'no' }],
-    [{ 'max length': 10_000 }],
+    [{ 'max length': 10_000 }, { replicated: 'yes' }],
     [{ deduplication: 'yes' }],
     [{ clock: 'wall' }],
   ],
@@ -111,7 +112,13 @@ export const LIMITER_SETTINGS: Groups = [
   [
     { instances: 2 },
     { instances: 2, counters: 'shared', 'on failure': 'fail open' },
-    { counters: 'shared', 'store instances': 2, 'store timeout': '100ms', 'on failure': 'local counters' },
+    {
+      counters: 'shared',
+      'store instances': 2,
+      'store timeout': '100ms',
+      failover: '1s',
+      'on failure': 'local counters',
+    },
   ],
   [{ clock: 'wall' }],
 ];
@@ -124,6 +131,7 @@ export const CONSUMER_SETTINGS: Groups = [
       'startup time': '200ms',
       'grace period': '2s',
     },
+    { 'extend visibility': 'yes' },
   ],
 ];
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import * as checks from '../../../design/index.ts';
 import { checkTexts } from '../../../reports/summary/check-texts.ts';
 import { defineActor, run } from '../../../sim/index.ts';
-import { runDesign, statuses, verdictOf } from '../../support/run-design.ts';
+import { runDesign, statuses, verdictOf } from '../../support/short-timers.ts';
 
 const design = (components, check, faults = '', clients = 'reads: 0%') => `question: Does it hold?
 duration: 5s

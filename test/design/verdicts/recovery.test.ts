@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { bundledScenarios } from '../../../scenarios/index.ts';
 import { measureRecovery } from '../../../sim/check/recovery-time.ts';
 import { ms, replay, reproOf, run, s } from '../../../sim/index.ts';
-import { runDesign, scenarioFrom, statuses, verdictOf } from '../../support/run-design.ts';
+import { runDesign, scenarioFrom, statuses, verdictOf } from '../../support/short-timers.ts';
 
 const design = ({ run: length, faults, within = '2s', users = 'rate: 40/s', more = '', expected = '' }) => `
 question: Does it recover?

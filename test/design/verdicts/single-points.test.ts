@@ -4,7 +4,7 @@ import { isWeakPoint } from '../../../reports/experiment/weak-points-text.ts';
 import { weakPointsText } from '../../../reports/index.ts';
 import { baselineRun, faultImpact, run } from '../../../sim/index.ts';
 import { aftermathOf } from '../../../sim/run/aftermath.ts';
-import { runDesign, scenarioFrom, verdictOf } from '../../support/run-design.ts';
+import { runDesign, scenarioFrom, verdictOf } from '../../support/short-timers.ts';
 
 const design = (components, { users = '', faults = '', checks = '', seconds = 10 } = {}) => `
 question: Does it survive?

@@ -1,7 +1,7 @@
 import { parseDesign } from '../../../design/index.ts';
 import { designToTypeScript } from '../../../design/to-typescript.ts';
 import { ms } from '../../../sim/index.ts';
-import { runDesign, statuses, verdictOf } from '../../support/run-design.ts';
+import { runDesign, statuses, verdictOf } from '../../support/short-timers.ts';
 
 const SITE = `question: q
 duration: 8s

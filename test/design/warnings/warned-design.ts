@@ -1,5 +1,5 @@
 /** Builds small designs, and returns the codes and subjects of what the default checks and audits notice. */
-import { noticedIn, runDesign } from '../../support/run-design.ts';
+import { noticedIn, runDesign } from '../../support/short-timers.ts';
 
 export const design = (
   components,

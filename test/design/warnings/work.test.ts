@@ -1,6 +1,6 @@
 /** Work that is lost, repeated, reordered, half done or stuck is reported, and its harmless counterpart is not. */
 import { describe, expect, test } from '@jest/globals';
-import { runDesign } from '../../support/run-design.ts';
+import { runDesign } from '../../support/short-timers.ts';
 import { design, warningsOf } from './warned-design.ts';
 
 const rowOf = (text, name) => runDesign(text).ledger.find(({ component }) => component === name);

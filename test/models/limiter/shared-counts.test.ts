@@ -153,40 +153,41 @@ describe('a replicated store', () => {
     );
     const left = (gate = 0, cost = 1) => ((one) => one.rateLimit?.remaining ?? one)(rig.call(gates[gate], 'get', cost));
     const admit = (node, epoch) => rig.start(nodes[node], 'admit', { key: '', cost: 1, epoch });
-    return { rig, nodes, gates, left, admit };
+    /** A failed request makes the next node probe the primary. */
+    const failOver = (node) => {
+      rig.crash(nodes[node]);
+      expect(left()).toBe('limiter-unavailable');
+      rig.wait(1_000);
+    };
+    return { rig, nodes, gates, left, admit, failOver };
   }
 
-  test('keeps its counts through failovers, and is unavailable only without any node', () => {
-    const { rig, nodes, left } = replicated();
-    expect([left(), left(0, 10), ...nodes.map((node) => (rig.crash(node), left()))]).toEqual([
-      9,
-      'rate-limited',
-      8,
-      7,
-      'limiter-unavailable',
-    ]);
+  test('keeps its counts through failovers, and is unavailable without any node', () => {
+    const { left, failOver } = replicated();
+    expect([left(), left(0, 10)]).toEqual([9, 'rate-limited']);
+    expect([0, 1, 2].map((node) => (failOver(node), left()))).toEqual([8, 7, 'limiter-unavailable']);
   });
 
-  test('a gateway remembers the new primary, and tries each node once', () => {
-    const { rig, nodes, gates } = replicated();
-    const timeWithout = ({ id }) => (
-      rig.inject(isolate, { node: id, for: '5s' }),
-      repeat(2, () => rig.time(gates[0], 'get', 1))
-    );
-    expect(nodes.map(timeWithout)).toEqual([
-      [50, 0],
-      [50, 0],
-      [150, 150],
-    ]);
+  test('a primary that is silent for less than the failover time stays the primary', () => {
+    const { rig, nodes, left, admit } = replicated();
+    rig.inject(isolate, { node: nodes[0].id, for: '400ms' });
+    expect(left()).toBe('limiter-unavailable');
+    rig.wait(2_000);
+    expect([left(), admit(0, 0).value.remaining]).toEqual([9, 8]);
+  });
+
+  test('a gateway remembers the new primary', () => {
+    const { rig, gates, failOver } = replicated();
+    failOver(0);
+    expect(repeat(2, () => rig.time(gates[0], 'get', 1))).toEqual([50, 0]);
   });
 
   test('a restarted primary copies the counts of a peer, and redirects a gateway that has missed the failover', () => {
-    const { rig, nodes, left, admit } = replicated();
-    rig.crash(nodes[0]);
+    const { rig, nodes, left, admit, failOver } = replicated();
+    failOver(0);
     expect(left()).toBe(9);
     rig.restart(nodes[0]);
     expect([admit(0, 0).error, left(1)]).toMatchObject([{ code: 'not-primary', detail: 1 }, 8]);
-    expect(admit(0, 3).value.remaining).toBe(7);
   });
 
   test('a restarted node serves nothing until a peer has responded or all have timed out', () => {
@@ -197,33 +198,36 @@ describe('a replicated store', () => {
     expect([499, 500].map((at) => (rig.until(at), admit(0, 0).value))).toMatchObject(['not-ready', { remaining: 8 }]);
   });
 
-  test('a gateway jumps to the epoch that a node reports', () => {
-    const { left, admit } = replicated();
-    admit(1, 7);
-    expect(left()).toBe(8);
+  test('a replica does not take over from a primary that responds', () => {
+    const { rig, left, admit } = replicated();
+    expect(admit(1, 7).error.code).toBe('not-ready');
+    rig.wait(2_000);
+    expect([admit(1, 7).error.code, left()]).toEqual(['not-ready', 9]);
   });
 
   test('a failover does not refill the bucket', () => {
-    const { rig, nodes, left } = replicated();
+    const { rig, left, failOver } = replicated();
     rig.wait(100_000);
     left(0, 5);
-    rig.crash(nodes[0]);
+    failOver(0);
     expect(left()).toBe(4);
   });
 
   test('a replica ignores the admissions of a former primary', () => {
-    const { rig, nodes, admit } = replicated();
-    admit(1, 1);
+    const { rig, nodes, left, failOver } = replicated();
+    failOver(0);
+    left();
     rig.send(nodes[2], 'replicate', { key: '', cost: 5, epoch: 0, now: 0 });
-    expect(admit(2, 2).value.remaining).toBe(8);
+    failOver(1);
+    expect(left()).toBe(8);
   });
 
   test('a new primary continues in the time of the old one, whose clock was ahead', () => {
-    const { rig, nodes, left } = replicated();
+    const { rig, nodes, left, failOver } = replicated();
     rig.wait(1_000);
     rig.inject(clockStep, { node: nodes[0].id, by: '100s' });
     expect(left(0, 5)).toBe(5);
-    rig.crash(nodes[0]);
+    failOver(0);
     expect([left(), (rig.wait(20_000), left())]).toEqual([4, 5]);
   });
 });

@@ -11,7 +11,7 @@ import {
   successRate,
   type DesignLines,
   statuses,
-} from '../support/run-design.ts';
+} from '../support/short-timers.ts';
 
 const runWith = (lines: DesignLines, params: Record<string, string>) =>
   run(scenarioOf(designOf(lines)), { seed: '1', params });
@@ -77,17 +77,11 @@ describe('a load balancer', () => {
   test('passes on the application error of a write, unless it retries on errors', () => {
     const lines = proxied('load balancer', '0%');
     expect(statusesOf(runLines(lines))).toEqual(['violated']);
-    const retried = runWith(lines, { 'front.retry-on': 'errors' });
-    expect(statusesOf(retried)).toEqual(['held']);
-    expect(retried.diagnostics.map(({ message }) => message).join()).not.toContain('retry-on');
+    expect(statusesOf(runWith(lines, { 'front.retry-on': 'errors' }))).toEqual(['held']);
   });
 
-  test('that sets its retries also retries the errors of writes, which is a gap', () => {
-    const result = runWith(proxied('load balancer', '0%'), { 'front.retries': '3' });
-    expect([result.status, noticedIn(result)]).toMatchObject([
-      'undecided',
-      [{ code: 'optimistic-default', message: expect.stringContaining('retry on: timeouts') }],
-    ]);
+  test('that sets its retries still passes on error responses', () => {
+    expect(statusesOf(runWith(proxied('load balancer', '0%'), { 'front.retries': '3' }))).toEqual(['violated']);
   });
 
   test('passes on the error of a bad version even if it retries on errors, and its caller can retry', () => {
@@ -106,11 +100,7 @@ describe('a load balancer', () => {
     expect(statusesOf(runLines(retrying(3)))).toEqual(['held']);
   });
 
-  test('causes no warning if the check would hold without its retries', () => {
-    expect(noticedIn(runLines(proxied('load balancer', '100%', '50%')))).toEqual([]);
-  });
-
-  test('causes no warning by avoiding an instance that is starting', () => {
+  test('avoids an instance that is starting', () => {
     const parts = [
       'users: { type: clients, rate: 50/s, calls: front }',
       'front: { type: load balancer, calls: api }',
@@ -190,22 +180,12 @@ test('a consumer can handle the duplicates of its queue', () => {
   expect(runLines(republished(...parts))).toMatchObject({ status: 'held', diagnostics: [] });
 });
 
-describe('a default that hides a failure', () => {
-  test.each(['load balancer', 'cdn'])('of a %s is a gap until the design sets the field @slow', (type) => {
-    const lines = proxied(type, '100%');
-    const unset = runLines(lines);
-    expect(noticedIn(unset)).toMatchObject([
-      { code: 'optimistic-default', message: expect.stringContaining('-p front.retry-on=unreachable') },
-    ]);
-    expect(runWith(lines, { 'front.retry-on': 'unreachable' }).status).toBe('violated');
-    expect(runWith(lines, { 'front.retry-on': 'read errors' })).toMatchObject({ digest: unset.digest, status: 'held' });
-  });
-
-  test('is named to the user of a search', () => {
-    const notesOf = (params) => scenarioOf(designOf(proxied('cdn', '100%'))).assumptions?.(params);
-    expect(notesOf({})).toEqual([expect.stringContaining('-p front.retry-on=unreachable')]);
-    expect(notesOf({ 'front.retry-on': 'read errors' })).toEqual([]);
-  });
+test.each(['load balancer', 'cdn'])('a %s retries the errors of reads only if the design says so @slow', (type) => {
+  const lines = proxied(type, '100%');
+  expect([runLines(lines).status, runWith(lines, { 'front.retry-on': 'read errors' }).status]).toEqual([
+    'violated',
+    'held',
+  ]);
 });
 
 test.each(['kv store', 'kv store, engine: lsm', 'kv store, replicas: "1, sync"', 'sql database'])(
