@@ -115,7 +115,7 @@ function customNode(
   context: Omit<CustomComponentContext, 'options'>,
 ): AnyNodeOptions {
   const node: unknown = build({ ...context, options: values[WITH.key] });
-  const isAsync = typeof node === 'function' || node instanceof Promise;
+  const isAsync = typeof node === 'function' || typeof (node as { then?: unknown } | undefined)?.then === 'function';
   if (!isAsync) return asNode(node as ReturnType<CustomComponent>);
   const expected =
     'node options with an actor, such as `{ actor: kvStore() }`, because a design runs only actors. To test async code, write a TypeScript scenario with `asyncNodes`; `orrery convert` turns this design into one';

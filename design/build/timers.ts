@@ -1,6 +1,5 @@
 /** The timeouts and failover times of a design, which decide how long a failure lasts. */
-import { durationText, type Audit, type Micros } from '../../sim/index.ts';
-import { affectedNodes } from '../../sim/search/trials/signature.ts';
+import { affectedNodes, durationText, type Audit, type Micros } from '../../sim/internal.ts';
 import type { CallDesign, Design, Values } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { FOREVER } from '../core/special-values.ts';

@@ -19,7 +19,7 @@ import {
   type WindowOption,
 } from '../../sim/check/core/slo-windows.ts';
 import { SloBreach } from '../../sim/check/core/slo-breach.ts';
-import { withOutage } from '../../sim/check/core/slo-outage.ts';
+import { withOutage } from '../../sim/internal.ts';
 import { SloCourse } from '../../sim/check/core/slo-course.ts';
 
 /** The options that every SLO on a waiting time has. */

@@ -26,6 +26,7 @@ export const PAYMENT_SERVICE: ComponentType = {
   description: 'An external payment provider that makes one charge for each request.',
   fields: [CHARGE_TIME, IDEMPOTENCY_KEYS],
   hasEffects: true,
+  isManaged: () => true,
   holding: (subject) =>
     effectHolding(subject, ({ component, use }) => use({ charges }).charges(refOf(subject, component.name)), {
       perRequest: true,

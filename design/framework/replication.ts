@@ -84,13 +84,13 @@ const REPLICA_TIMEOUT = field(
   'The time after which the operator drops a silent synchronous replica. Until then, the reads and writes that need it wait.',
   { default: '10s', source: 'Patroni: loop_wait' },
 );
-export const REQUEST_TIMEOUT = field(
+const REQUEST_TIMEOUT = field(
   'request timeout',
   period,
   'The time for which a node waits for its replicas, or for the node to which it has forwarded a request. The request then fails.',
   { absent: 'no limit, as in PostgreSQL and MySQL' },
 );
-export const REPLICATION_LAG = field(
+const REPLICATION_LAG = field(
   'replication lag',
   duration,
   'The delay of asynchronous replicas, in addition to the network latency. If it is set, a synchronous replica confirms a write at once, and applies it this much later.',

@@ -47,7 +47,7 @@ const CALL: Decisions = {
     topic: 'load',
     isTimeout: true,
     less: 'A slow lookup counts as a miss.',
-    applies: having('cache timeout'),
+    applies: (call) => having('cache')(call) || having('cache timeout')(call),
   },
   retries: {
     ...RETRIES,

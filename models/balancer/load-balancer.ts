@@ -23,10 +23,10 @@ import {
   ConfigError,
   checkOptions,
   defineModel,
+  definiteIfRefused,
   durationText,
   indefinite,
   isPassedOn,
-  oneOf,
   parsePeriod,
   reject,
   checkFraction,
@@ -39,9 +39,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-  requireWith,
 } from '../../sim/internal.ts';
-import { definiteIfRefused } from '../../sim/world/call-error.ts';
 import { resultOf } from '../base/result-of.ts';
 import { RetryRules } from '../base/retry-on.ts';
 import { succeeds } from '../base/attempt.ts';
@@ -49,6 +47,7 @@ import { affinity, type Affinity, type StickTable } from './affinity.ts';
 import { activeRules, freshBackend, isUsable, passiveRules } from './health.ts';
 import type { ActiveRules, BackendState, PassiveRules } from './health.ts';
 import type { BackendIdentity, BackendView } from './policy.ts';
+import { poolsOf, type Pool } from './pools.ts';
 import { priorityLevels, type PriorityLevels } from './priority-levels.ts';
 import { ReplyCache, type KeptReplies } from './reply-cache.ts';
 import { turnsToSkip, type StaggerState } from './stagger.ts';
@@ -119,12 +118,6 @@ export function loadBalancer<P, S>(options: LoadBalancerOptions<P, S>): Actor<Lo
     ...(router === undefined ? {} : { phase: ({ vrrp }: LoadBalancerState<S>) => vrrp?.role ?? 'backup' }),
   };
   return defineModel(actor) as unknown as Actor<LoadBalancerState<S>, P>;
-}
-
-interface Pool {
-  readonly name: string;
-  /** The indices of the pool's backends, in ascending order. */
-  readonly members: readonly number[];
 }
 
 const WEIGHING =
@@ -489,28 +482,3 @@ const indexAmong = (candidates: readonly BackendView[], wanted: number): number 
 
 const indexOfId = (identities: readonly BackendIdentity[], wanted: string): number =>
   identities.findIndex(({ id }) => id === wanted);
-
-function poolsOf<P, S>(options: LoadBalancerOptions<P, S>): readonly Pool[] {
-  const { backends, pools, poolOf } = options;
-  const fallback = oneOf(options.fallback ?? 'none', ['none', 'any', 'others'], 'balancer.fallback');
-  if ((pools === undefined) !== (poolOf === undefined))
-    throw new ConfigError('balancer.poolOf', poolOf, 'a function if pools is given, and nothing otherwise');
-  requireWith(options, 'fallback', 'pools', 'balancer');
-  const all: Pool = { name: '', members: backends.map((_, index) => index) };
-  if (pools === undefined) return [all];
-  if (Object.hasOwn(pools, '')) throw new ConfigError('balancer.pools', '', 'non-empty pool names');
-  const named = Object.entries(pools).map(([name, refs]) => {
-    const members = refs.map(({ id }) => backends.findIndex((backend) => backend.id === id));
-    if (members.length === 0 || members.includes(-1) || new Set(members).size < members.length)
-      throw new ConfigError(
-        `balancer.pools.${name}`,
-        refs.map(({ id }) => id),
-        'at least one of the backends, without duplicates',
-      );
-    return { name, members: members.toSorted((a, b) => a - b) };
-  });
-  const members = all.members.filter(
-    (index) => fallback === 'any' || !named.some((pool) => pool.members.includes(index)),
-  );
-  return fallback === 'none' || members.length === 0 ? named : [...named, { ...all, members }];
-}

@@ -46,6 +46,47 @@ export interface Counter<T> {
 const SNAPSHOT_TIMEOUT = ms(500);
 const PROBE_INTERVAL = ms(500);
 
+type Peer = NodeRef<ReplicaProtocol<unknown>>;
+
+const primaryIn = (nodes: readonly NodeRef[], epoch: number): Peer => nodes[epoch % nodes.length] as Peer;
+
+/** Returns the epoch of the first of `peers` that responds within the failover time. */
+function* probe<T>(peers: readonly Peer[], failover: Micros, ctx: Context<T>): Flow<number | undefined> {
+  const deadline = ctx.clock.monotonic + failover;
+  while (ctx.clock.monotonic < deadline) {
+    const next = Math.min(deadline, ctx.clock.monotonic + PROBE_INTERVAL);
+    const timeout = next - ctx.clock.monotonic;
+    const epoch = yield* attempt(ctx.any(peers.map((peer) => ctx.call(peer, 'ping', {}, { timeout }))));
+    if (epoch !== undefined) return epoch;
+    yield* ctx.sleep(Math.max(0, next - ctx.clock.monotonic));
+  }
+  return undefined;
+}
+
+interface Takeover {
+  readonly nodes: readonly NodeRef[];
+  readonly failover: Micros;
+  readonly known: number;
+  readonly wanted: number;
+}
+
+/** Starts the epoch `wanted`, unless the primary of `known` or one of the nodes between them responds. */
+function* takeOver<T extends ReplicaState<unknown>>(
+  { nodes, failover, known, wanted }: Takeover,
+  ctx: Context<T>,
+): Flow {
+  const ahead = Array.from({ length: (wanted - known) % nodes.length }, (_, i) => primaryIn(nodes, known + i));
+  const heard = yield* probe(ahead, failover, ctx);
+  if (heard === undefined) {
+    ctx.count('takeovers');
+    ctx.note(`takes over the counters, because ${primaryIn(nodes, known).id} was silent for ${durationText(failover)}`);
+  }
+  ctx.update((state) => {
+    state.epoch = Math.max(state.epoch ?? 0, heard ?? wanted);
+    state.isProbing = false;
+  });
+}
+
 /** Returns the handlers of one of `nodes`. */
 export function replicaHandlers<S, T extends ReplicaState<S>>(
   nodes: readonly NodeRef[],
@@ -79,36 +120,6 @@ export function replicaHandlers<S, T extends ReplicaState<S>>(
     ctx.update((state) => void (state.isLoading = false));
   }
 
-  const primaryIn = (epoch: number): NodeRef<ReplicaProtocol<S>> =>
-    nodes[epoch % nodes.length] as NodeRef<ReplicaProtocol<S>>;
-
-  /** Returns the epoch of the first of `peers` that responds within the failover time. */
-  function* probe(peers: readonly NodeRef<ReplicaProtocol<S>>[], ctx: Context<T>): Flow<number | undefined> {
-    const deadline = ctx.clock.monotonic + failover;
-    while (ctx.clock.monotonic < deadline) {
-      const next = Math.min(deadline, ctx.clock.monotonic + PROBE_INTERVAL);
-      const timeout = next - ctx.clock.monotonic;
-      const epoch = yield* attempt(ctx.any(peers.map((peer) => ctx.call(peer, 'ping', {}, { timeout }))));
-      if (epoch !== undefined) return epoch;
-      yield* ctx.sleep(Math.max(0, next - ctx.clock.monotonic));
-    }
-    return undefined;
-  }
-
-  /** Starts the epoch `wanted`, unless the primary of `known` or one of the nodes between them responds. */
-  function* takeOver(known: number, wanted: number, ctx: Context<T>): Flow {
-    const ahead = Array.from({ length: (wanted - known) % nodes.length }, (_, i) => primaryIn(known + i));
-    const heard = yield* probe(ahead, ctx);
-    if (heard === undefined) {
-      ctx.count('takeovers');
-      ctx.note(`takes over the counters, because ${primaryIn(known).id} was silent for ${durationText(failover)}`);
-    }
-    ctx.update((state) => {
-      state.epoch = Math.max(state.epoch ?? 0, heard ?? wanted);
-      state.isProbing = false;
-    });
-  }
-
   return {
     start(state, ctx) {
       if (state.isLoading === true) ctx.spawn(load(ctx));
@@ -118,8 +129,8 @@ export function replicaHandlers<S, T extends ReplicaState<S>>(
         const { epoch = 0 } = request;
         const { epoch: known, now } = stampOf(state, ctx);
         if (epoch < known) throw reject('not-primary', `${ctx.self.id} knows of a later failover`, known);
-        if (primaryIn(known).id !== ctx.self.id) {
-          if (state.isProbing !== true) ctx.spawn(takeOver(known, epoch, ctx));
+        if (primaryIn(nodes, known).id !== ctx.self.id) {
+          if (state.isProbing !== true) ctx.spawn(takeOver({ nodes, failover, known, wanted: epoch }, ctx));
           state.isProbing = true;
           throw reject('not-ready', `${ctx.self.id} is a replica`);
         }

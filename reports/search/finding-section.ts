@@ -94,7 +94,7 @@ function findingSection(group: GroupEntry, isFull: boolean, search: SearchEntry)
       ...details(listBlock('default', finding.defaults ?? [])),
       literalBlock('replay', replayCommand),
       verboseOnly(literalBlock('retest', example.retestCommand)),
-      verboseOnly(literalBlock('remedy', example.remediesCommand)),
+      literalBlock('remedy', example.remediesCommand),
       literalBlock('report', page, [pagePath ?? []].flat()),
       ...faultBlocks(finding),
       ...(example.isCompose ? [] : assumptionBlocks(example, isForTest)),

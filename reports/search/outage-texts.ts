@@ -27,7 +27,8 @@ export function outageBlock({ outage }: Finding, { coverage }: SearchSummary, is
   );
   const line = acceptingLine(Math.max(...ended.map(({ lengthUs }) => lengthUs)), outage.recoveryUs);
   const advice = isDesign && outage.end === 'by itself' ? [`to accept it, write \`${line}\` under \`checks\``] : [];
-  return listBlock('outage', [outageText(outage).replace('outage of ', ''), ...advice]);
+  const given = outage.faultUs === undefined ? '' : `if the fault lasts ${length(outage.faultUs)}: `;
+  return listBlock('outage', [outageText(outage).replace('outage of ', given), ...advice]);
 }
 
 /** States the faults under which the SLOs were judged, and how often they were missed under the others. */
@@ -84,9 +85,11 @@ export function outageSections({ coverage: { outages = [] } }: SearchSummary): r
       .join('  ')
       .trimEnd(),
   );
+  const milder = harmful.length - rows.length;
+  const notes = milder === 0 ? [] : [`and ${counted(milder, 'milder failure')} in the same places`];
   const table = {
     ...tableBlock(HEADS, harmful.map(cellsOf)),
-    brief: rows.length === 0 ? [] : firstLines(lines, MAX_ROWS + 1, 'more in the search report'),
+    brief: rows.length === 0 ? [] : [...firstLines(lines, MAX_ROWS + 1, 'more in the search report'), ...notes],
   };
   const remarks = [`${harmful.length === 0 ? 'none' : harmful.length} caused an outage`];
   return [{ kind: 'other', title: `${counted(outages.length, 'single failure')} tried`, remarks, blocks: [table] }];

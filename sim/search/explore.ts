@@ -8,7 +8,8 @@ import { parseKnownFindings, type KnownFinding } from './known/known-finding.ts'
 import { preferringNew } from './known/prefer-new.ts';
 import { selectKnown } from './known/select.ts';
 import type { TriagedOutcome } from './known/triage.ts';
-import { SEARCH_OPTIONS, SearchSpace, type SearchOptions } from './strategies/search.ts';
+import { SEARCH_OPTIONS, type SearchOptions } from './strategies/search-options.ts';
+import { SearchSpace } from './strategies/search.ts';
 import { groupKeysOf, type Finding, type SearchSummary } from './results/summary.ts';
 import { subjectOf } from './results/tally.ts';
 import { searchSerially } from './serial-search.ts';

@@ -1,6 +1,6 @@
 /** A missed SLO is an outage in seconds, and a search of a design judges it under single failures. */
 import { describe, expect, test } from '@jest/globals';
-import { crash, partition, profileNamed, run, s, trafficSpike, zoneOutage } from '../../sim/index.ts';
+import { crash, partition, pause, profileNamed, run, s, schedule, trafficSpike, zoneOutage } from '../../sim/index.ts';
 import { explore, SearchSpace } from '../../sim/search/index.ts';
 import { scenarioFrom } from '../support/run-design.ts';
 
@@ -46,6 +46,18 @@ describe('an outage', () => {
   test('that lasts when the run ends is not accepted', () => {
     const scenario = service({ db: 'replicas: 1, failover: never', checks: 'recovery: outages up to 35s' });
     expect(availabilityOf(scenario, [crash({ node: 'db.1', at: '20s' })]).status).not.toBe('held');
+  });
+
+  test('that only the end of a pause causes has not lasted as long as the fault', () => {
+    const scenario = scenarioFrom(`
+duration: 45s
+components:
+  users: { type: clients, rate: 8/s, calls: { lb: { timeout: 3s, retries: 2 } } }
+  lb: { type: load balancer, instances: 2, calls: gate }
+  gate: { type: rate limiter, rate: 20/s, calls: api }
+  api: { type: server }
+checks: { availability: 99.9% }`);
+    expect(availabilityOf(scenario, [pause({ node: 'lb.1', at: '2s', for: '30s' })]).outage.end).toBe('by itself');
   });
 
   test('is not claimed for an SLO that is also missed without faults', () => {
@@ -107,6 +119,21 @@ describe('a search', () => {
     const { findings, coverage } = searched(service({ checks: 'recovery: outages up to 6s' }), 12);
     expect(findings).toEqual([]);
     expect(coverage.outages).toContainEqual(expect.objectContaining({ target: 'db.1', endedBy: 'failover' }));
+  });
+
+  test('decides its checks although a default failover outlasts the run @slow', () => {
+    const scenario = scenarioFrom(`
+duration: 10s
+components:
+  users: { type: clients, rate: 10/s, reads: 0%, calls: db }
+  db: { type: kv store, replicas: "2, sync" }
+checks: { writes: never lost }`);
+    const space = new SearchSpace(scenario, { seed: '1', profile: profileNamed('crashes') });
+    const trial = { seed: '1', params: {}, faults: schedule([crash({ node: 'db.1', at: '5s', for: '20s' })]) };
+    const statusIn = ({ result }) => result.verdicts.find(({ check }) => check === 'writes').status;
+    const outcome = { result: run(space.scenario, trial) };
+    const decided = space.decided({ trial, outcome }, space.scenario);
+    expect([statusIn(outcome), statusIn(decided.outcome)]).toEqual(['undecided', 'held']);
   });
 
   test('fails an outage that only its fault ends, although the first fault is shorter than the limit @slow', () => {

@@ -65,17 +65,25 @@ function hasEnded(period: Bins, { bins, until }: Phase): boolean {
   return totalOf(quiet) * rateOf(period) >= EXPECTED_MISSES && rateOf(quiet) <= rateOf(period) / 4;
 }
 
+/** Returns whether the misses are the effect of the fault's end, as when a paused node releases the requests that it held. */
+function isAftermath(period: Bins, { bins, until }: Phase): boolean {
+  const first = period[0] as MissBin<unknown>;
+  return first.settledAt > until && first.firstMissAt > ((bins[0]?.to ?? 0) + until) / 2;
+}
+
 /** Returns the period of each phase in which more than `rate` of the requests miss. Unfinished ones continue in the next. */
 function periodsOf(phases: readonly Phase[], rate: number, end: Micros): readonly Period[] {
   const periods: Period[] = [];
   let open: Bins = [];
+  let hasLasted = false;
   for (const phase of phases) {
     const own = densest(phase.bins, rate);
     const bins = [...open, ...own];
     const isOver = own.length === 0 ? !phase.hasFault && totalOf(phase.bins) > 0 : hasEnded(own, phase);
-    const hasOutlasted = open.length > 0 && !phase.hasFault;
+    const hasOutlasted = hasLasted && !phase.hasFault;
     if (bins.length > 0 && (isOver || phase.until >= end))
       periods.push({ bins, end: !isOver ? 'never' : hasOutlasted ? 'with the fault' : 'by itself' });
+    hasLasted = !isOver && bins.length > 0 && !isAftermath(bins, phase);
     open = isOver ? [] : bins;
   }
   return periods;

@@ -1,6 +1,6 @@
 /** Describes the failure of an SLO: how mild its faults are, whether the system recovers, and what it is grouped with. */
 import { GOODPUT_RECOVERS } from '../../check/goodput.ts';
-import type { Verdict } from '../../check/core/verdict.ts';
+import type { Outage, Verdict } from '../../check/core/verdict.ts';
 import { isInstantaneous } from '../../base/instantaneous-faults.ts';
 import { faultText, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
@@ -120,7 +120,16 @@ function outageOf({ trial, result, verdict, nemesis }: SloFailure, runs?: TrialR
   const longer = isMeasured ? withLongFailure({ seed, params, faults }, verdict.outage, nemesis) : undefined;
   const later = longer && runs?.of(longer).result?.verdicts.find(({ check }) => check === verdict.check);
   const deadline = result.verdicts.find(({ measured }) => measured?.metric === 'recovery time')?.measured?.threshold;
-  return { outage: { ...(later?.outage ?? verdict.outage), ...(deadline !== undefined && { recoveryUs: deadline }) } };
+  // An SLO that holds under the long fault shows that the outage does not last.
+  const own: Outage = later?.status === 'held' ? { ...verdict.outage, end: 'by itself' } : verdict.outage;
+  const faultUs = later?.outage && longer?.faults[0]?.for;
+  return {
+    outage: {
+      ...(later?.outage ?? own),
+      ...(faultUs && { faultUs }),
+      ...(deadline !== undefined && { recoveryUs: deadline }),
+    },
+  };
 }
 
 /** Returns the components that faults hit. Clients are listed only if the faults hit nothing else. */

@@ -148,8 +148,11 @@ export interface Finding extends FaultPlaces {
   readonly repro?: Repro;
   /** Whether and when goodput recovered from the shrunk faults, at full load. Only scenarios with SLOs have it. */
   readonly recovery?: Aftermath;
-  /** For a missed SLO, the outage if its fault lasts long. `recoveryUs` is the deadline of the scenario's recovery check. */
-  readonly outage?: Outage & { readonly recoveryUs?: number };
+  /**
+   * For a missed SLO, the outage. `faultUs` is the length of the fault, if it was lengthened for this measurement.
+   * `recoveryUs` is the deadline of the scenario's recovery check.
+   */
+  readonly outage?: Outage & { readonly faultUs?: number; readonly recoveryUs?: number };
   /** Set if the violated check measures recovery itself, so that `message` has the time. */
   readonly measuresRecovery?: true;
   /** The size of the shrunk faults. Only the failure of an SLO has it. */

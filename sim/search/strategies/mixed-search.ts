@@ -5,7 +5,8 @@ import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { drillTurns } from './drills.ts';
 import type { SearchOutcome } from '../coverage/outcome.ts';
-import { SearchSpace, type SearchOptions } from './search.ts';
+import type { SearchOptions } from './search-options.ts';
+import { SearchSpace } from './search.ts';
 import type { Turn } from './strategy.ts';
 import { combinedProfile } from './systematic.ts';
 

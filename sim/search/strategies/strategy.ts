@@ -41,7 +41,7 @@ interface Phase {
  * The kinds of scenario whose schedules take turns differently. `objectives` has only SLOs, which a storm does not evaluate.
  * In `recovery`, the recovery check is the only one that a storm evaluates.
  */
-export const SUBJECTS = ['actors', 'async', 'objectives', 'recovery', 'programs'] as const;
+const SUBJECTS = ['actors', 'async', 'objectives', 'recovery', 'programs'] as const;
 export type Subject = (typeof SUBJECTS)[number];
 
 /** The first schedules have few faults, because a shallow bug is then quick to shrink. */

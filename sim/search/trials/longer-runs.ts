@@ -14,10 +14,13 @@ const MAX_RUNS = 3;
 /** A custom check need not state a reason, and is then `inconclusive`. */
 const NEEDS_TIME: readonly Verdict['reason'][] = ['run-too-short', 'work-pending', 'inconclusive'];
 
-const needsTime = ({ kind, status, unjudged, reason }: Verdict): boolean =>
+/** In a system with a steady load, a failover or a rebalance can outlast the run, and leave a store unreadable. */
+const UNSETTLED: readonly Verdict['reason'][] = ['work-pending', 'backlog-at-risk', 'state-unreadable'];
+
+const needsTime = ({ kind, status, unjudged, reason }: Verdict, unsettled: readonly Verdict['reason'][]): boolean =>
   status === 'undecided' &&
   unjudged !== true &&
-  (kind === 'eventually' ? NEEDS_TIME.includes(reason) : kind !== 'slo' && reason === 'work-pending');
+  (kind === 'eventually' ? NEEDS_TIME.includes(reason) : kind !== 'slo' && unsettled.includes(reason));
 
 export interface Decided {
   readonly trial: Trial;
@@ -33,10 +36,13 @@ export function decidedByLongerRun(scenario: Scenario, checks: readonly Check[],
   let { result } = outcome;
   if (result === undefined) return first;
   const { reached } = result.engine;
+  const unsettled = scenario.steadyState === undefined ? (['work-pending'] as const) : UNSETTLED;
   let length: Micros = reached;
   let dueAt = result.connectionsDueAt;
   for (let runs = 0; runs < MAX_RUNS; runs++) {
-    const waiting: readonly string[] = result.verdicts.filter(needsTime).map(({ check }) => check);
+    const waiting: readonly string[] = result.verdicts
+      .filter((one) => needsTime(one, unsettled))
+      .map(({ check }) => check);
     const open = checks.filter(({ name }) => waiting.includes(name));
     if (open.length === 0) break;
     length += Math.max(length, ...open.map(({ recoveryTime = 0 }) => recoveryTime));
