@@ -12,7 +12,7 @@ import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import { standbyMarks } from './build/standby.ts';
 import { steadyStateOf, untilParamsOf } from './build/steady-state.ts';
-import { defaultsAudit, fastFailoverOf } from './build/timers.ts';
+import { defaultsAudit, fastFailoverOf, waitsOf } from './build/timers.ts';
 import type { Design, Values } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
 import type { Site } from './framework/site.ts';
@@ -71,6 +71,7 @@ export function scenarioOf(design: Design, custom: Readonly<Record<string, Custo
   });
   return {
     ...scenario,
+    waits: (given) => waitsOf(withParams(design, given)),
     fastFailover: (given) => fastFailoverOf(withParams(design, given)),
     origins: (built, scope) => originsOf((built as { site: Site }).site, scope),
   };

@@ -1,10 +1,10 @@
 /** The timeouts and failover times of a design, which decide how long a failure lasts. */
-import { affectedNodes, durationText, type Audit, type Micros } from '../../sim/internal.ts';
+import { affectedNodes, durationText, s, type Audit, type Micros } from '../../sim/internal.ts';
 import type { CallDesign, Design, Values } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { FOREVER } from '../core/special-values.ts';
 import { CACHE_TIMEOUT } from '../framework/cache-calls.ts';
-import { CALL_CACHE, CALL_TIMEOUT, supportedOptions, timeoutDefaultOf } from '../framework/calls.ts';
+import { CALL_CACHE, CALL_TIMEOUT, RETRIES, supportedOptions, timeoutDefaultOf } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import { formatParam, isCallAt } from '../language/field-address.ts';
 import { typedComponents } from '../language/topology.ts';
@@ -21,6 +21,8 @@ interface Timer {
   readonly awaits: readonly string[];
   /** A value that detects a failure within a short run. */
   readonly fast: string;
+  /** Whether nothing is tried again when it expires. */
+  readonly isFinal?: boolean;
 }
 
 const FAST_TIMEOUT = '1s';
@@ -54,9 +56,14 @@ function paramOf({ name: part, calls }: Component, call: CallDesign, option: Fie
   return owner && formatParam(owner, option.name);
 }
 
-function defaultTimeout(param: string | undefined, field: Field, awaits: readonly string[]): Timer | [] {
+function defaultTimeout(
+  param: string | undefined,
+  field: Field,
+  awaits: readonly string[],
+  isFinal: boolean,
+): Timer | [] {
   if (param === undefined) return [];
-  return { param, value: field.fallback as Micros, source: field.source, awaits, fast: FAST_TIMEOUT };
+  return { param, value: field.fallback as Micros, source: field.source, awaits, fast: FAST_TIMEOUT, isFinal };
 }
 
 /** Returns the timeouts that a component leaves at their defaults. A `timeout` of its own replaces those of its calls. */
@@ -66,15 +73,20 @@ function defaultTimeouts(caller: Component, all: Components): readonly Timer[] {
   if (own !== undefined) {
     if (isSet(caller, own) || calls.some((call) => isSet(call, CALL_TIMEOUT))) return [];
     const callees = calls.map(({ to }) => to);
-    return [defaultTimeout(formatParam({ part: name }, own.name), own, callees)].flat();
+    return [defaultTimeout(formatParam({ part: name }, own.name), own, callees, type.picksOneCallee === true)].flat();
   }
   // A component that buffers its requests has no caller waiting.
   if (!supportedOptions(type).includes(CALL_TIMEOUT) || type.buffers === true) return [];
   return calls.flatMap((call) => {
     const cache = valueOf(call, CALL_CACHE);
-    const ofCall = defaultTimeout(paramOf(caller, call, CALL_TIMEOUT), timeoutDefaultOf(call, all), [call.to]);
+    const ofCall = defaultTimeout(
+      paramOf(caller, call, CALL_TIMEOUT),
+      timeoutDefaultOf(call, all),
+      [call.to],
+      !valueOf(call, RETRIES),
+    );
     const ofCache =
-      cache === undefined ? [] : defaultTimeout(paramOf(caller, call, CACHE_TIMEOUT), CACHE_TIMEOUT, [cache]);
+      cache === undefined ? [] : defaultTimeout(paramOf(caller, call, CACHE_TIMEOUT), CACHE_TIMEOUT, [cache], true);
     return [ofCall, ofCache].flat();
   });
 }
@@ -90,6 +102,18 @@ function timersOf(design: Design): readonly Timer[] {
 export function fastFailoverOf(design: Design): Values | undefined {
   const params = timersOf(design).map(({ param, fast }) => [param, fast]);
   return params.length === 0 ? undefined : Object.fromEntries(params);
+}
+
+/** A longer wait is left to a design whose `duration` covers it. */
+const MAX_WAIT = s(120);
+
+/** Returns the longest wait for each component that ends in a failover or a retry. */
+export function waitsOf(design: Design): Readonly<Record<string, Micros>> | undefined {
+  const waits = timersOf(design)
+    .filter(({ value, isFinal }) => !isFinal && value <= MAX_WAIT)
+    .toSorted((a, b) => a.value - b.value)
+    .flatMap(({ awaits, value }) => awaits.map((name) => [name, value]));
+  return waits.length === 0 ? undefined : Object.fromEntries(waits);
 }
 
 const MAX_NAMED = 3;

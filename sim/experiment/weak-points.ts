@@ -7,6 +7,8 @@
  * during the second half of the fault, when a failover has had time to complete. The scan also reports lost data.
  * Clients, operators, embedded load balancers, managed services and hosted nodes are never faulted.
  */
+import { withExtension } from '../base/run-seed.ts';
+import { AFTER_WAIT } from '../faults/nemesis/topology.ts';
 import { countBelow } from '../base/binary-search.ts';
 import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -234,6 +236,23 @@ function afterSlowFailover(
   return service.map((one) => (isFailing(one) ? { ...one, level: 'degraded' } : one));
 }
 
+/** A failover that outlasts the fault has not happened yet, so a longer fault shows whether it loses data. */
+function runWithFailover(
+  scenario: Scenario,
+  injected: InjectedFault,
+  baseline: BaselineRun,
+  service: readonly ClassService[],
+): RunResult | undefined {
+  const waits = Object.entries(scenario.waits?.(readParams(scenario.params, baseline.params)) ?? {});
+  const isHit = (name: string): boolean =>
+    injected.nodes.some((id) => id.replace(/(-\d+)?\..*/, '') === name || id.startsWith(`${name}.`));
+  const wait = Math.max(0, ...waits.flatMap(([name, time]) => (isHit(name) ? time : [])));
+  if (injected.nodes.length > 1 || wait < baseline.for || !service.some(({ failed }) => failed > 0)) return undefined;
+  const by = wait + AFTER_WAIT;
+  const seed = withExtension(baseline.seed, { by, hasLoad: true });
+  return runWithFault(scenario, { ...baseline, seed, for: baseline.for + by }, injected);
+}
+
 const runnerOf =
   (scenario: Scenario, injected: InjectedFault, scan: FaultScan) =>
   (seed: string): RunResult & ServedRun =>
@@ -249,7 +268,9 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
   const [of, left] = [baseline.answers, answers].map((all) => between(all, at, end)) as [number, number];
   const measured = serviceDuring(result, baseline, baseline.service, injected.nodes, runWith);
   const service = afterSlowFailover(measured, scenario, injected, baseline);
-  const dataLoss = dataLossOf(result, baseline);
+  const longer = dataLossOf(result, baseline) ? undefined : runWithFailover(scenario, injected, baseline, measured);
+  const harmed = longer && dataLossOf(longer, baseline) ? longer : result;
+  const dataLoss = dataLossOf(harmed, baseline);
   const downFor = names.filter((name) => isDown(service.filter(({ client }) => client === name)));
   const outages = (result.recovery ?? []).flatMap((one) =>
     names.includes(one.client) ? (one.longestOutageUs ?? []) : [],
@@ -275,7 +296,7 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
       stalled.map((work) => resumptionAfter(work, at + baseline.for)),
     ),
     broke: violatedIn(result).filter((check) => !violated.includes(check)),
-    ...harmIn(result),
+    ...harmIn(harmed),
     ...(decided.length > 0 && { decided }),
     ...(dataLoss && { dataLoss }),
   };

@@ -101,10 +101,12 @@ function nemesisIn(world: World, scenario: Scenario, params: Readonly<Record<str
   const end = guarded('duration', () => scenario.duration(params));
   const built = guarded('build', () => scenario.build({ world, params, duration: end }));
   const fastFailover = scenario.fastFailover?.(params);
+  const waits = scenario.waits?.(params);
   const topology: NemesisTopology = {
     nodes: world.nodes.map((node) => targetOf(node, world)),
     end,
     ...(fastFailover && { fastFailover }),
+    ...(waits && { waits }),
   };
   const context = { ...(built as object), params, duration: end };
   const own = guarded('nemesis.limits', () => scenario.nemesis.limits(context));

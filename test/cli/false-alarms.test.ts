@@ -36,10 +36,10 @@ describe('a search @slow', () => {
     expect(search(name, flags)).toMatchObject({ exitCode: 1, findings: [{ schedule: [] }] });
   });
 
-  test('of a redundant shop loses no write, and leaves out total outages', () => {
+  test('of a redundant shop loses no write, and leaves out the misses under several failures', () => {
     const { findings, coverage } = search('sound-shop.yaml', '--seed bb9be6ae --schedules 120 --no-shrink');
     expect(findings.map(({ property }) => property)).not.toContain('writes');
-    expect(coverage.reasons.map(({ code }) => code)).toContain('total-outage');
+    expect(coverage.reasons.map(({ code }) => code)).toContain('several-failures');
   });
 });
 
@@ -56,7 +56,7 @@ components:
 checks: { recovery: within 10s }
 `;
   const searchIn = (text) =>
-    runOrrery(['search', 'store.yaml', '--seed', '1', '--schedules', '60', '--profile', 'crashes', '--verbose'], {
+    runOrrery(['search', 'store.yaml', '--seed', '1', '--schedules', '60', '--profile', 'pauses', '--verbose'], {
       cwd: newFolder({ 'store.yaml': text }),
     });
   const failed = searchIn(design);

@@ -96,7 +96,6 @@ test('the package contains the build and its sources in at most 11.5 MB, and the
       'examples',
       'models',
       'package.json',
-      'project',
       'scenarios',
       'sim',
       'testing',

@@ -136,6 +136,31 @@ checks: { writes: never lost }`);
     expect([statusIn(outcome), statusIn(decided.outcome)]).toEqual(['undecided', 'held']);
   });
 
+  test.each([
+    ['async', ['writes']],
+    ['sync', []],
+  ])('outlasts a default failover of a short run, and with %s replication finds %j @slow', (mode, expected) => {
+    const scenario = scenarioFrom(`
+duration: 10s
+components:
+  users: { type: clients, rate: 15/s, reads: 0%, calls: { db: { timeout: 200ms } } }
+  db: { type: kv store, replicas: "1, ${mode}", replication lag: 600ms }
+checks: { writes: never lost }`);
+    expect([...new Set(searched(scenario, 6).findings.map(({ property }) => property))]).toEqual(expected);
+  });
+
+  test('outlasts a default timeout, after which a retry repeats an effect @slow', () => {
+    const scenario = scenarioFrom(`
+duration: 8s
+components:
+  users: { type: clients, rate: 5/s, reads: 0%, calls: { api: { retries: 1 } } }
+  api: { type: server, calls: { mail: { timeout: never } } }
+  mail: { type: courier }
+checks: { effects: exactly once }`);
+    const space = new SearchSpace(scenario, { seed: '1', profile: profileNamed('pauses') });
+    expect(space.outcome(0).violated).toEqual(['effects']);
+  });
+
   test('fails an outage that only its fault ends, although the first fault is shorter than the limit @slow', () => {
     const scenario = service({ db: 'replicas: 1, failover: never', checks: 'recovery: outages up to 35s' });
     expect(searched(scenario, 12).findings).not.toEqual([]);

@@ -1,5 +1,5 @@
 /** The description of a simulated system that the nemesis needs. */
-import type { Micros } from '../../base/time.ts';
+import { s, type Micros } from '../../base/time.ts';
 
 /** A node that generated faults may target. */
 export interface NemesisNode {
@@ -52,7 +52,12 @@ export interface NemesisTopology {
   readonly end: Micros;
   /** @internal See `Scenario.fastFailover`. */
   readonly fastFailover?: Readonly<Record<string, unknown>>;
+  /** @internal See `Scenario.waits`. */
+  readonly waits?: Readonly<Record<string, Micros>>;
 }
 
 /** The key under which an actor states the `group` of its node. */
 export const REPLICA_GROUP: unique symbol = Symbol.for('orrery.replicaGroup');
+
+/** The time by which a fault must outlast one of the `waits`, so that its effect shows. */
+export const AFTER_WAIT: Micros = s(5);

@@ -13,7 +13,6 @@ import { oneOf } from '../../base/one-of.ts';
 import { withExtension, type Extension } from '../../base/run-seed.ts';
 import { isObjective } from '../../check/core/applicability.ts';
 import type { Check } from '../../check/core/check.ts';
-import type { Fault } from '../../faults/core/fault.ts';
 import { parseSchedule, schedule } from '../../faults/core/schedule.ts';
 import { resolveLimits, usualQuietBefore } from '../../faults/nemesis/limits.ts';
 import {
@@ -37,6 +36,7 @@ import { outcomeFrom, type SearchOutcome } from '../coverage/outcome.ts';
 import { failureOutage } from '../coverage/failure-outages.ts';
 import { isOpenOutage, withLongFailure, worstOutage } from '../trials/long-failure.ts';
 import { countFailures } from '../trials/several-failures.ts';
+import { stretched, type Stretched } from './stretched-faults.ts';
 import { singleFailures } from './single-failures.ts';
 import { surveyPace, type Pace } from '../slow/pace.ts';
 import { SEARCH_OPTIONS, type SearchOptions } from './search-options.ts';
@@ -116,7 +116,8 @@ export class SearchSpace {
   readonly objectives: readonly string[];
   /** The limit of the scenario that applies to this search. */
   readonly #maxSloFailures: number | undefined;
-  readonly #singles: readonly Fault[];
+  /** The single failures. Those that outlast a wait come last. */
+  readonly #singles: readonly Stretched[];
   #plan: SystematicPlan | undefined;
   #pace: Pace | undefined;
   readonly #surveyed: (() => Survey) | undefined;
@@ -145,8 +146,13 @@ export class SearchSpace {
     const isLimited =
       singleFamilies !== false && declared.stressed === undefined && requirements.checks.some(isObjective);
     this.#maxSloFailures = isLimited ? declared.maxSloFailures : undefined;
-    this.#singles =
-      isLimited && declared.maxSloFailures !== undefined ? singleFailures(this.nemesis, singleFamilies) : [];
+    const triesSingles =
+      singleFamilies !== false && declared.stressed === undefined && declared.maxSloFailures !== undefined;
+    const singles = triesSingles ? singleFailures(this.nemesis, singleFamilies).map((one) => schedule([one])) : [];
+    this.#singles = [
+      ...(isLimited ? singles.map((faults) => ({ faults, by: 0 })) : []),
+      ...(hasOnlySlos(requirements) ? [] : singles.flatMap((one) => stretched(one, this.nemesis) ?? [])),
+    ];
     this.scenario = hasPrograms(topology)
       ? scenario
       : withReview(scenario, this.params, this.nemesis, this.#maxSloFailures);
@@ -183,7 +189,19 @@ export class SearchSpace {
   /** Returns the seed of the run with this index, such as `<seed>/k` for random schedule k. */
   seedAt(index: number): string {
     const seed = runSeedOf(this.options.seed, this.strategy, index, this.subject, this.#singles.length);
-    return withExtension(seed, this.extensionAt(index));
+    const extension = this.extensionAt(index);
+    const added = this.#stretchedAt(index)?.by ?? 0;
+    return withExtension(seed, added === 0 ? extension : { by: (extension?.by ?? 0) + added, hasLoad: true });
+  }
+
+  /** Returns the faults of a single failure, or of a random schedule that is stretched to outlast a wait. */
+  #stretchedAt(index: number): Stretched | undefined {
+    const { source, k } = this.turnAt(index);
+    if (source === 'single') return this.#singles[k];
+    const { topology, declared } = this.nemesis;
+    const mayStretch = topology.waits !== undefined && declared.stressed === undefined && this.strategy === 'alternate';
+    if (source !== 'random' || !mayStretch || !['actors', 'async'].includes(this.subject)) return undefined;
+    return stretched(this.sourcesAt(index).random(k).complete([]), this.nemesis);
   }
 
   /**
@@ -343,7 +361,7 @@ export class SearchSpace {
       ...this.outcomeOf(index, decided.trial, decided.outcome),
       digest: run.outcome.result?.digest ?? '',
     };
-    if (this.turnAt(index).source === 'single') {
+    if (this.turnAt(index).source === 'single' && this.#stretchedAt(index)?.by === 0) {
       const long = this.#withLongFailure(decided, scenario);
       const faultless = (): Attempt => attempt(scenario, { ...long.trial, faults: [] });
       const outages = long.trial.faults.map((fault) => failureOutage(fault, long.outcome, faultless));
@@ -433,7 +451,8 @@ export class SearchSpace {
   /** @internal */
   protected pilotingAt(index: number): Piloting {
     const { source, k } = this.turnAt(index);
-    if (source === 'single') return { complete: () => schedule(this.#singles.slice(k, k + 1)) };
+    const faults = this.#stretchedAt(index)?.faults;
+    if (source === 'single' || faults !== undefined) return { complete: () => faults ?? [] };
     return this.sourcesAt(index)[source](k);
   }
 
