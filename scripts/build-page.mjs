@@ -40,13 +40,26 @@ const NODE_ONLY = {
   'timed-guard.ts': 'TimedGuard',
 };
 
-const withoutInterruption = {
-  name: 'without-interruption',
+/** A design has no programs, so its search never runs a drill. */
+const PROGRAMS_ONLY = { 'drill-pilot.ts': 'DrillPilot' };
+
+/**
+ * Leaves the exports of these modules undefined.
+ * @param {string} folder
+ * @param {Record<string, string>} modules
+ */
+const without = (folder, modules) => ({
+  name: `without-${folder}`,
   setup: (bundle) =>
-    bundle.onLoad({ filter: /hangs[/\\](repair|sampler|timed-guard)\.ts$/ }, ({ path }) => ({
-      contents: `export let ${NODE_ONLY[basename(path)]};`,
-    })),
-};
+    bundle.onLoad(
+      { filter: new RegExp(String.raw`${folder}[/\\](${Object.keys(modules).join('|')})$`) },
+      ({ path }) => ({
+        contents: `export let ${modules[basename(path)]};`,
+      }),
+    ),
+});
+
+const withoutInterruption = without('hangs', NODE_ONLY);
 
 /**
  * Bundles the report's worker so that it exposes these modules.
@@ -127,7 +140,7 @@ export async function buildPage(folder) {
       ],
       outdir: folder,
       define: { 'process.env.NODE_ENV': '"production"' },
-      plugins: [native],
+      plugins: [native, withoutInterruption, without('strategies', PROGRAMS_ONLY)],
     }),
     // The packages that models import directly.
     build({ ...shared, format: 'esm', entryPoints: ['yaml', 'valibot'], outdir: folder }),

@@ -1,6 +1,7 @@
 /** The `raft store` component. */
 import { raft } from '../../models/raft/raft.ts';
 import { durationText, ms, type Micros } from '../../sim/index.ts';
+import { ABSENT } from '../core/special-values.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { MAX_DURATION, TICKS } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
@@ -45,6 +46,7 @@ const ELECTION_TIMEOUT = field(
   {
     default: '1s',
     source: 'etcd: --election-timeout',
+    keywords: { '300ms more than a round trip between its regions': ABSENT },
     limit: MAX_DURATION,
   },
 );

@@ -80,7 +80,7 @@ export const BACKOFF = field(
   'A fixed delay before each retry, or the base of exponential backoff with full jitter. That doubles up to 5s or 16 times the base, whichever is more.',
   {
     default: '50ms doubling',
-    keywords: none(0),
+    keywords: { ...none(0), '50ms doubling with jitter': ABSENT },
   },
 );
 export const OPTIONAL = field('optional', yesOrNo, 'Whether the request succeeds even if this call fails.', {

@@ -36,6 +36,9 @@ const NAMES = 'names';
 
 const named = oneOf(...RETRY_NAMES);
 
+/** One name stays a string, because the hash of a design that stored repros record depends on that. */
+const parseName = (given: unknown): Values | undefined => named.parse(given) as Values | undefined;
+
 /** In a list, a cause covers the requests that are safe to repeat after it. */
 function parseList(given: unknown): Values | undefined {
   const entries = [given].flat();
@@ -51,7 +54,7 @@ const entry = { enum: [...RETRY_NAMES, ...namesOf(CAUSES)] };
 const list: ValueType<Values> = {
   expected: `${named.expected}, a cause, or a list of these`,
   schema: { anyOf: [entry, { type: 'array', items: entry, minItems: 1 }] },
-  parse: parseList,
+  parse: (given) => parseName(given) ?? parseList(given),
 };
 
 export const BALANCER_RETRY_ON = field(
@@ -63,7 +66,9 @@ export const BALANCER_RETRY_ON = field(
 
 /** Returns the model option of a load balancer. */
 export function retryOnOf(balancer: Component): RetryOn {
-  const { [NAMES]: names = [], ...causes } = valueOf(balancer, BALANCER_RETRY_ON);
+  const given: Values | RetryName = valueOf(balancer, BALANCER_RETRY_ON) as Values | RetryName;
+  if (typeof given === 'string') return given;
+  const { [NAMES]: names = [], ...causes } = given;
   const all = [...(names as readonly RetryName[]), ...(Object.keys(causes).length > 0 ? [causes] : [])];
   return all.length === 1 ? (all[0] as RetryOn) : all;
 }

@@ -3,7 +3,7 @@ import type { Micros } from '../../sim/index.ts';
 import { field, type Field } from '../core/field.ts';
 import { MAX_DURATION, upTo } from '../core/limits.ts';
 import { either } from '../core/record-types.ts';
-import { FOREVER, forever, never } from '../core/special-values.ts';
+import { ABSENT, FOREVER, forever, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, every, oneOf, period, rateLimit, yesOrNo } from '../core/value-types.ts';
 import { OFF } from './call-fields.ts';
@@ -112,6 +112,7 @@ export const OPERATION_TIME = optionalServiceTimeField(
 
 export const TIMEOUT = field('timeout', period, 'The time after which a node considers another unreachable.', {
   absent: 'the `read timeout` or `write timeout`, or a quarter of it with a sloppy quorum',
+  keywords: { '100ms more than a round trip between its regions': ABSENT },
   limit: MAX_DURATION,
 });
 
@@ -123,6 +124,7 @@ const waitField = (operation: string, usual: string): Field<Micros> =>
     {
       default: usual,
       source: `Cassandra: ${operation}_request_timeout`,
+      keywords: { 'four times the timeout': ABSENT },
       synonyms: [`${operation} request timeout`, `${operation} request timeout in ms`],
       limit: MAX_DURATION,
     },

@@ -36,6 +36,6 @@ test('orrery weak-points exits with 1 if one failure loses data, and lists that 
   const { code, out } = await attempt(['weak-points', file, '--no-pairs', '--jobs', '1', '--for', '6s']);
   const lines = out.join('\n').split('\n');
   expect(code).toBe(1);
-  expect(lines[3]).toMatch(/^rows\.1 .* up .*writes of rows/);
+  expect(lines[3]).toMatch(/^rows\.1 .* degraded .*writes of rows/);
   expect(lines[0]).toMatch(/data is lost if rows\.1 fails/);
 });

@@ -5,6 +5,7 @@ import { designSchema, parseDesign, scenarioOf } from 'orrery/design';
 import { stringify } from 'yaml';
 import { SETTINGS } from '../../compose/settings/settings-schema.ts';
 import { composeSchema } from '../../scripts/compose-schema.mjs';
+import { withShortTimers } from '../support/short-timers.ts';
 import { checkNames, metricNames, missing, released, RELEASES, schemaNames } from './surface.ts';
 
 interface Design {
@@ -18,10 +19,10 @@ const names = released<{ checks: Record<string, string[]>; metrics: string[]; fi
   'design-results.json',
 );
 
-function load(design: object): Scenario {
+function load(design: object, prepare = (one) => one): Scenario {
   const reading = parseDesign(stringify(design, { aliasDuplicateObjects: false }), 'released');
   expect(reading.problems).toEqual([]);
-  return scenarioOf(reading.design);
+  return scenarioOf(prepare(reading.design));
 }
 
 const withOneStepLess = (path: string): string[] =>
@@ -94,7 +95,9 @@ describe('results', () => {
   });
 
   test('metrics that no bundled scenario records keep their names', () => {
-    expect(missing(names.metrics, Object.keys(designs).map(resultOf).flatMap(metricNames))).toEqual([]);
+    // Some count expired timeouts, which were shorter by default.
+    const hasty = Object.values(designs).map((one) => run(load(one, withShortTimers), { seed: 'released' }));
+    expect(missing(names.metrics, hasty.flatMap(metricNames))).toEqual([]);
   });
 
   test('the metrics of sweep, compare and capacity keep their names', () => {

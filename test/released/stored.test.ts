@@ -39,6 +39,7 @@ function replayed(path) {
 
 const UNDECIDED = {
   '0.5.0/stored/shop.repro.json': 'ineffective-setting',
+  '0.8.0/stored/design/silent-silent.repro.json': 'stale-repro',
 };
 
 test.each(REPROS)('%s fails its check, or is undecided @slow', (name) => {

@@ -114,7 +114,12 @@ test('a replica states the age of the oldest write that it lacks', () => {
 
 describe('a write that an asynchronous failover loses', () => {
   const failover = (faults) =>
-    recorded(replicated('failover policy: no majority', `faults: [${faults}]\nchecks: { writes: never lost }`));
+    recorded(
+      replicated(
+        'failover policy: no majority, failover: 500ms',
+        `faults: [${faults}]\nchecks: { writes: never lost }`,
+      ),
+    );
 
   test('is attributed to replication, and not to fsync', () => {
     const [loss] = lossesOf(failover('{ crash: db.1, at: 3s }').result).values();

@@ -10,6 +10,7 @@ import { firstChart, headlineMarkup, leadingCheck, openingTime } from '../../rep
 import { outcomeOf } from '../../reports/workbench/worker/observe.ts';
 import { sum } from '../../sim/base/collections.ts';
 import { run, s } from '../../sim/index.ts';
+import { withShortTimers } from '../support/short-timers.ts';
 
 const SLOW = `
   users: { type: clients, rate: 30/s, calls: api }
@@ -101,8 +102,9 @@ const CASES = {
 };
 
 function open(source) {
-  const { design, problems } = parseDesign(`question: Why?\nduration: 8s\ncomponents:${source}`, 'a');
+  const { design: written, problems } = parseDesign(`question: Why?\nduration: 8s\ncomponents:${source}`, 'a');
   expect(problems).toEqual([]);
+  const design = withShortTimers(written);
   const outcome = outcomeOf(scenarioOf(design), { title: '', params: {} }, () => {});
   const { bins } = outcome.dashboard ?? outcome.map;
   const tones = midpoints(bins).map((at) => narrationAt(outcome, design, at).tone);

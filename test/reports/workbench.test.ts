@@ -309,7 +309,7 @@ test.each([0, 3])(
 test('the narration does not blame a rate limiter that is down for rejecting @slow', () => {
   const { during } = opened(
     `${APP}, front: { type: rate limiter, rate: 900/s, calls: shop }, shop: { type: server }`,
-    '{ crash: front, at: 3s, for: 5s }',
+    '{ kill: front, at: 3s, for: 5s }',
   );
   expect(during(4, 7)).toContain('to front fail');
   expect(during(4, 7)).not.toContain('rejects');

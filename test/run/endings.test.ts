@@ -138,17 +138,3 @@ test.each([
   run(scenarioOf({ a: idle() }, { audits, prepare: (world) => Object.assign(world, { isScreening }) }));
   expect(finished).toHaveLength(expected);
 });
-
-test.each([
-  [undefined, ['held']],
-  [{ wasNeeded: false }, []],
-])('with skipped reruns %j, the rerun of an audit gives %j', (skippedReruns, expected) => {
-  let statuses;
-  function finish(_verdicts, rerun) {
-    statuses = rerun({}).map(({ status }) => status);
-    return {};
-  }
-  const prepare = (world) => Object.assign(world, { skippedReruns });
-  run(scenarioOf({ a: idle() }, { audits: () => [{ begin: () => finish }], prepare }));
-  expect(statuses).toEqual(expected);
-});

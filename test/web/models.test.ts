@@ -100,9 +100,18 @@ test('a limiter in front of a balancer passes its rejection on', async () => {
 });
 
 test('a backend that resets the connection gives 502, unless the method is declared idempotent', async () => {
-  const faults = down(kill, 'api1');
-  expect((await through(balancer(), later(twice), { faults })).toSorted()).toEqual([502, 'api2 GET']);
-  expect(await through(balancer({ idempotent: ['GET'] }), later(twice), { faults })).toEqual(['api2 GET', 'api2 GET']);
+  const options = {
+    faults: down(kill, 'api1'),
+    handler: (id) => (request) => sleep(2000).then(() => whoAmI(id)(request)),
+  };
+  const both = () => Promise.all([get(), get()]);
+  const answers = async (given) => (await through(balancer({ timeout: '5s', ...given }), both, options)).toSorted();
+  expect(await answers({})).toEqual([502, 'api2 GET']);
+  expect(await answers({ idempotent: ['GET'] })).toEqual(['api2 GET', 'api2 GET']);
+});
+
+test('a refused connection goes to the next backend', async () => {
+  expect(await through(balancer(), later(twice), { faults: down(kill, 'api1') })).toEqual(['api2 GET', 'api2 GET']);
 });
 
 test('a silent backend gives 504, unless the method is declared idempotent', async () => {
