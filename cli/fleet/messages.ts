@@ -3,7 +3,8 @@ import * as v from 'valibot';
 import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
 import { proofName, type ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
-import { SEARCH_STRATEGIES, type EffectiveStrategy } from '../../sim/search/strategies/strategy.ts';
+import { conditionsOf } from '../../sim/base/run-seed.ts';
+import { isRunSeed, SEARCH_STRATEGIES, type EffectiveStrategy } from '../../sim/search/strategies/strategy.ts';
 import { LOSS_CODES, type LossCode } from '../host/watchdog.ts';
 import type { Repeated } from '../search/base/double-run.ts';
 import {
@@ -270,7 +271,11 @@ function isWhole({ outcomes }: Schedules, indices: readonly number[], { seed, st
     (outcomes.length === indices.length || strategy === 'systematic') &&
     outcomes.every((one, i) => {
       if (one.violated.length > 0) parseSchedule(one.schedule);
-      return one.index === indices[i] && one.seed.startsWith(`${seed}/`) && one.ways.length === one.violated.length;
+      return (
+        one.index === indices[i] &&
+        isRunSeed(conditionsOf(one.seed).base, seed, strategy, one.index) &&
+        one.ways.length === one.violated.length
+      );
     })
   );
 }

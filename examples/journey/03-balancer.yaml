@@ -12,6 +12,7 @@ components:
 
   balancer:
     type: load balancer
+    timeout: 1s
     health check: every 200ms
     mtbf: 999h
     calls: web

@@ -12,6 +12,7 @@ components:
 
   balancer:
     type: load balancer
+    timeout: 1s
     health check: every 200ms
     mtbf: 999h
     calls: web
@@ -31,6 +32,7 @@ components:
     type: kv store
     deduplication: yes
     replicas: 1, async
+    failover: 500ms # fits in this short run; real ones take 10 to 30 s
     cores: 2
     service time: exponential 3ms
     mtbf: 199h

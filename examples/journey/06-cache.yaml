@@ -12,6 +12,7 @@ components:
 
   balancer:
     type: load balancer
+    timeout: 1s
     instances: 2
     health check: every 200ms
     mtbf: 999h
@@ -37,6 +38,7 @@ components:
     type: kv store
     deduplication: yes
     replicas: 1, async
+    failover: 500ms # fits in this short run; real ones take 10 to 30 s
     cores: 2
     service time: exponential 3ms
     mtbf: 199h

@@ -31,6 +31,7 @@ components:
 
   east balancer: &balancer # orrery journey does not fail both balancers together, which happens 0.0001 % of the time
     type: load balancer
+    timeout: 1s
     region: east
     health check: every 200ms
     mtbf: 999h
@@ -54,6 +55,7 @@ components:
     type: kv store
     deduplication: yes
     replicas: 1, async
+    failover: 500ms # fits in this short run; real ones take 10 to 30 s
     regions: [east, west]
     read from: nearest
     service time: 200us
@@ -69,6 +71,7 @@ components:
     type: kv store
     deduplication: yes
     replicas: 1, async
+    failover: 500ms # fits in this short run; real ones take 10 to 30 s
     regions: [east, west]
     read from: nearest
     cores: 2

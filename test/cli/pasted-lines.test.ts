@@ -47,7 +47,7 @@ components:
   users: { type: clients, rate: 20/s, reads: 0%, calls: api }
   api: { type: server, calls: { writer: { async: yes, timeout: 5s } } }
   writer: { type: server, calls: { db: { timeout: 300ms, retries: 10, backoff: 200ms } } }
-  db: { type: kv store, replicas: 1, replication lag: 200ms }
+  db: { type: kv store, replicas: 1, replication lag: 200ms, failover: 500ms }
 faults: [{ crash: db.1, at: 3s, for: 2s }]
 checks: [availability: 90%]
 `;

@@ -11,7 +11,7 @@ const LAGGING = `question: Does the store fail over?
 duration: 10s
 components:
   writers: { type: clients, rate: 15/s, reads: 0%, calls: { rows: { timeout: 1s, retries: 2 } } }
-  rows: { type: kv store, replicas: 1, replication lag: 700ms }
+  rows: { type: kv store, replicas: 1, replication lag: 700ms, failover: 500ms }
 faults: [{ crash: rows.1, at: 4s }]
 checks: { recovery: within 3s }
 `;

@@ -166,3 +166,11 @@ export function runSeedOf(
   const isVaried = mayVary && (source === 'faultless' || (strategy === 'alternate' && k % 2 === 0));
   return `${seed}/${isVaried ? 't' : ''}${PREFIXES[source]}${k}`;
 }
+
+/** Returns whether the search of some scenario gives this seed to the run with this index. */
+export function isRunSeed(given: string, seed: string, strategy: EffectiveStrategy, index: number): boolean {
+  // Further single failures would come after this run.
+  for (let singles = 0; singles <= index / 2 + 1; singles++)
+    if (SUBJECTS.some((subject) => runSeedOf(seed, strategy, index, subject, singles) === given)) return true;
+  return false;
+}
