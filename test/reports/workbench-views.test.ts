@@ -21,7 +21,7 @@ const shop = (fault: string, bank = '') => `
 duration: 10s
 components:
   buyers: { type: clients, rate: 60/s, endpoints: { list: 92%, pay: 8% }, calls: api }
-  api: { type: server, latency: 150ms, endpoints: { list: {}, pay: { calls: bank } } }
+  api: { type: server, latency: 150ms, endpoints: { list: {}, pay: { calls: { bank: { timeout: 1s } } } } }
   bank: { type: server, ${bank} }
 faults: [${fault}]
 checks: { p99: 1s }`;
