@@ -13,7 +13,7 @@ import { paragraph, wrappedTable } from './text-table.ts';
  * For these, only the recovery matters.
  */
 export const isAvoidable = ({ shared }: FaultImpact): boolean =>
-  !['role', 'network', 'disks'].includes(shared?.is ?? '');
+  !['role', 'service', 'network', 'disks'].includes(shared?.is ?? '');
 
 const isPair = ({ nodes, shared }: FaultImpact): boolean => nodes.length > 1 && shared === undefined;
 
@@ -237,7 +237,8 @@ export function weakPointsText(damages: readonly FaultImpact[]): string {
       reported.filter((damage) => isAvoidable(damage) && !isPair(damage)),
     ),
     pairs && `Pairs that are worse than each of their parts:\n${pairs}`,
-    unavoidable && `Faults of the whole network, of all disks or of every instance do not count:\n${unavoidable}`,
+    unavoidable &&
+      `Faults of the whole network, of all disks, of a managed service or of every instance do not count:\n${unavoidable}`,
     omitted > 0 && reported.length > 0
       ? `${counted(omitted, 'other fault')} did little harm, or the same kind as above; --reporter csv lists all`
       : '',

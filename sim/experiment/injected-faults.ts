@@ -12,10 +12,11 @@ export type InjectedFaultKind = (typeof INJECTED_FAULT_KINDS)[number];
 /** A resource that several components depend on. */
 export type SharedResource =
   /**
-   * A zone, a region, the code and configuration of all nodes with one role, or a user-declared dependency such as a
-   * certificate.
+   * A zone, a region, the code and configuration of all nodes with one role, a managed service, or a user-declared
+   * dependency such as a certificate.
    */
-  { readonly is: 'zone' | 'region' | 'role' | 'named'; readonly name: string } | { readonly is: 'network' | 'disks' };
+  | { readonly is: 'zone' | 'region' | 'role' | 'service' | 'named'; readonly name: string }
+  | { readonly is: 'network' | 'disks' };
 
 /** A fault that a weak-point scan injects, as plain data. */
 export interface InjectedFault {
@@ -52,6 +53,8 @@ export function sharedResourceFaults(parts: readonly NemesisNode[], world: reado
     ...groups('zone', ({ region, zone }) => (hasRegions ? `${region}/${zone}` : zone)),
     ...groups('region', ({ region }) => region),
     ...groups('role', ({ role }) => role),
+    // A managed service does not crash, but a late response can make its callers repeat an effect.
+    ...world.flatMap(({ id, isManaged }) => (isManaged ? faultsAt([id], { is: 'service', name: id }, ['pause']) : [])),
     ...faultsAt(all, { is: 'network' }, ['pause', 'slow', 'cut off']),
     ...faultsAt(all, { is: 'disks' }, ['kill', 'slow']),
   ];
