@@ -172,7 +172,7 @@ function serviceConclusion(damages: readonly FaultImpact[]): string {
 /** Returns the notes of the runs with one avoidable failure. */
 export const singleFailures = (damages: readonly FaultImpact[]): readonly (RunNotes & { readonly label: string })[] =>
   damages
-    .filter((damage) => isAvoidable(damage) && !isPair(damage))
+    .filter((damage) => (isAvoidable(damage) || damage.shared?.is === 'service') && !isPair(damage))
     .map((one) => ({
       label: `with the fault "${faultName(one)} ${componentText(one)}"`,
       warnings: one.warnings ?? [],
