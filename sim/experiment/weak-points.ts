@@ -5,7 +5,7 @@
  * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A
  * component is a single point of failure if a class of a client group's requests, or of the work that they owe, is down
  * during the second half of the fault, when a failover has had time to complete. The scan also reports lost data.
- * Clients, operators, embedded load balancers, managed services and hosted nodes are never faulted.
+ * Clients, operators, embedded load balancers and hosted nodes are never faulted. A managed service is only paused.
  */
 import { withExtension } from '../base/run-seed.ts';
 import { AFTER_WAIT } from '../faults/nemesis/topology.ts';

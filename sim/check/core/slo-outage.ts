@@ -12,7 +12,7 @@ import type { Outage, Verdict } from './verdict.ts';
 
 const MONTH = hours(30 * 24);
 const RESOLUTION = ms(100);
-/** An outage has ended if so many requests have succeeded that it would have caused this number of misses among them. */
+/** An outage counts as over after a run of successes in which, at its miss rate, this many misses were expected. */
 const EXPECTED_MISSES = 5;
 
 /** A time in which a fault is active, or one between faults. */

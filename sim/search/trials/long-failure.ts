@@ -1,4 +1,4 @@
-/** An outage that ends with its fault may be a slow failover, or may last for ever. Only a longer fault tells them apart. */
+/** An outage that ends with its fault may be a slow failover, or may be permanent. A longer fault shows which. */
 import { conditionsOf, withExtension } from '../../base/run-seed.ts';
 import { s, type Micros } from '../../base/time.ts';
 import type { Outage, Verdict } from '../../check/core/verdict.ts';
