@@ -60,6 +60,23 @@ checks: { availability: 99.9% }`);
     expect(availabilityOf(scenario, [pause({ node: 'lb.1', at: '2s', for: '30s' })]).outage.end).toBe('by itself');
   });
 
+  test.each([
+    ['after', [crash({ node: 'api', at: '10s', for: '2s' })]],
+    ['before', [crash({ node: 'api', at: '50s', for: '2s' })]],
+  ])('does not excuse a window that misses the SLO %s it', (_when, faults) => {
+    const outcomeWith = (rate) =>
+      availabilityOf(
+        scenarioFrom(`
+duration: 60s
+components:
+  users: { type: clients, rate: 50/s, calls: { api: { timeout: 200ms } } }
+  api: { type: server, error rate: ${rate} }
+checks: { availability: 97% in every 2s, recovery: outages up to 35s }`),
+        faults,
+      ).status;
+    expect([outcomeWith('0%'), outcomeWith('2%')]).toEqual(['held', 'violated']);
+  });
+
   test('is not claimed for an SLO that is also missed without faults', () => {
     const scenario = scenarioFrom(`
 duration: 20s

@@ -22,6 +22,12 @@ interface Phase {
   readonly bins: MissBin<unknown>[];
 }
 
+/** The items of an SLO. One that is judged in windows also knows its worst window. */
+interface Counts {
+  readonly filled: Bins;
+  worst?(excused: ReadonlySet<MissBin<unknown>>): { readonly bad: number; readonly total: number };
+}
+
 interface Period {
   readonly bins: Bins;
   readonly end: Outage['end'];
@@ -89,14 +95,19 @@ function periodsOf(phases: readonly Phase[], rate: number, end: Micros): readonl
   return periods;
 }
 
-function outageOf(bins: Bins, share: number, view: RunView): Outage | undefined {
+/** Returns the share of misses that the SLO judges, apart from these bins: in the worst window, or else in the whole run. */
+function rateWithout(excused: ReadonlySet<MissBin<unknown>>, counts: Counts): number {
+  const window = counts.worst?.(excused);
+  return window ? window.bad / window.total : rateOf(counts.filled.filter((bin) => !excused.has(bin)));
+}
+
+function outageOf(counts: Counts, share: number, view: RunView): Outage | undefined {
+  const bins = counts.filled;
   const overall = rateOf(bins);
   if (view.faults.length === 0 || overall === 0) return undefined;
   const { before, phases } = phasesOf(bins, view);
-  const explains = (periods: readonly Period[]): boolean => {
-    const inside = new Set(periods.flatMap((one) => one.bins));
-    return periods.length > 0 && rateOf(bins.filter((bin) => !inside.has(bin))) <= share;
-  };
+  const explains = (periods: readonly Period[]): boolean =>
+    periods.length > 0 && rateWithout(new Set(periods.flatMap((one) => one.bins)), counts) <= share;
   // The logarithmic mean of two rates separates them best, so stray misses within the budget do not lengthen the outage.
   const rates = overall > share && share > 0 ? [(overall - share) / ln(overall / share), share] : [share];
   const periods = rates.map((rate) => periodsOf(phases, rate, view.end)).find(explains);
@@ -119,13 +130,8 @@ function outageOf(bins: Bins, share: number, view: RunView): Outage | undefined 
 }
 
 /** Adds the outage to the verdict of a missed SLO, whose budget is `share`. The SLO holds if the scenario accepts that outage. */
-export function withOutage(
-  missed: Verdict,
-  { filled }: { readonly filled: Bins },
-  share: number,
-  view: RunView,
-): Verdict {
-  const found = outageOf(filled, share, view);
+export function withOutage(missed: Verdict, counts: Counts, share: number, view: RunView): Verdict {
+  const found = outageOf(counts, share, view);
   const limit = view.steadyState?.maxOutage;
   if (found === undefined || limit === undefined) return { ...missed, ...(found && { outage: found }) };
   const outage = { ...found, limitUs: limit };

@@ -2,7 +2,7 @@
 import { durationText, parsePeriod, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { RunView } from './check.ts';
-import { afterNeededFault, MissBin, type Budget, type Onset } from './slo-onset.ts';
+import { afterNeededFault, MissBin, missesOf, totalOf, type Budget, type Onset } from './slo-onset.ts';
 
 export interface WindowOption {
   /**
@@ -94,18 +94,21 @@ export class SloWindows<T = Operation> {
     return [...this.steps.values()].sort((a, b) => a.to - b.to);
   }
 
-  /** Returns the first window with the highest fraction of bad items. Windows do not extend beyond the load, unless it is shorter. */
-  worst(): Window<T> {
+  /**
+   * Returns the first window with the highest fraction of bad items. Windows do not extend beyond the load, unless it is
+   * shorter. The items of the `excused` steps count as good.
+   */
+  worst(excused?: ReadonlySet<MissBin<unknown>>): Window<T> {
     const numbers = [...this.steps.keys()].sort((a, b) => a - b);
     const [first = 0] = numbers;
     const lastStart = Math.max(first, (numbers.at(-1) ?? 0) - STEPS + 1);
-    let worst = this.windowAt(first);
+    let worst = this.windowAt(first, excused);
     let next = first + 1;
     for (const number of numbers) {
       const step = this.steps.get(number);
       if (step?.missed === 0 && step.unanswered === 0) continue;
       for (next = Math.max(next, number - STEPS + 1); next <= Math.min(number, lastStart); next++) {
-        const window = this.windowAt(next);
+        const window = this.windowAt(next, excused);
         if (window.bad * worst.total > worst.bad * window.total) worst = window;
       }
     }
@@ -119,11 +122,11 @@ export class SloWindows<T = Operation> {
     return step;
   }
 
-  private windowAt(start: number): Omit<Window<T>, 'text'> {
+  private windowAt(start: number, excused?: ReadonlySet<MissBin<unknown>>): Omit<Window<T>, 'text'> {
     const steps = Array.from({ length: STEPS }, (_, i) => this.steps.get(start + i) ?? []).flat();
     return {
-      total: steps.reduce((sum, { total, unanswered }) => sum + total + unanswered, 0),
-      bad: steps.reduce((sum, { missed, unanswered }) => sum + missed + unanswered, 0),
+      total: totalOf(steps),
+      bad: missesOf(steps.filter((step) => excused?.has(step) !== true)),
       failed: steps.reduce((sum, { failed }) => sum + failed, 0),
       from: Math.round((start * this.length) / STEPS),
       steps,
