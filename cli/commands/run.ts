@@ -1,6 +1,6 @@
 /** `orrery run`: runs scenarios and reports whether each had its expected outcome. */
 import { availableParallelism } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { runOutline } from '../../reports/model/run-outline.ts';
 import type { WarningPolicy } from '../../sim/base/diagnostics/warning.ts';
 import { ConfigError, parseSchedule } from '../../sim/index.ts';
@@ -245,7 +245,16 @@ async function withRemedies(
   const { remediesFor } = await import('../run/remedies.ts');
   const remedies = await remediesFor(one, entry.result, plan, jobs, terminal);
   reportRemedies(remedies, reporters, terminal);
-  return { ...entry, remedies };
+  const found = { ...entry, remedies };
+  if (plan.pages === undefined || entry.page === undefined) return found;
+  // The report was written before the search for remedies, which can take minutes.
+  const { writeRunReport } = await import('../../harness/pages/write-reports.ts');
+  const withEngine = await (await import('../html/engine.ts')).withPageEngine(one);
+  writeRunReport(plan.pages, withEngine, found, {
+    name: basename(entry.page, '.html'),
+    ...(plan.kind && { kind: plan.kind }),
+  });
+  return found;
 }
 
 async function printNextStep(one: LoadedScenario, entry: ReportEntry, { err }: Terminal): Promise<void> {

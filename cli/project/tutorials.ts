@@ -40,7 +40,7 @@ export const TUTORIALS: Readonly<Record<Template, Tutorial>> = {
   design: {
     answer: 'A design',
     page: 'docs/tutorials/design.md',
-    command: 'run shop.orrery.yaml',
+    command: 'run shop.orrery.yaml --reporter list --reporter html',
     failure: 'an outage that retries sustain',
   },
   compose: {

@@ -2,6 +2,7 @@
 import { groupBy, sum } from '../../sim/base/collections.ts';
 import { ruleOf } from '../../sim/base/diagnostics/diagnostic.ts';
 import { isAboutWork } from '../../sim/base/diagnostics/warning.ts';
+import { Histogram } from '../../sim/metrics/histogram.ts';
 import { clientNodeOf, ConfigError, latencyStart, run, SimulationError, userRequests } from '../../sim/internal.ts';
 import type { Fault, Operation, RequestOutcome, RunResult, Scenario, Verdict } from '../../sim/internal.ts';
 import type { Values } from '../core/design.ts';
@@ -49,12 +50,13 @@ export const SLOWDOWNS: readonly string[] = ['slow', 'link-delay', 'disk-slow', 
 const isOk = ({ outcome }: Operation): boolean => outcome === 'ok';
 
 function outcomeOf(requests: readonly Operation[]): RequestOutcome {
-  const latencies = Float64Array.from(requests.filter(isOk), (one) => one.completedAt - latencyStart(one)).sort();
+  const latencies = new Histogram();
+  for (const one of requests) if (isOk(one)) latencies.record(one.completedAt - latencyStart(one));
   const ended = requests.filter(({ outcome }) => outcome !== 'pending').length;
   return {
-    completed: latencies.length,
-    errorRate: ended === 0 ? 0 : 1 - latencies.length / ended,
-    p99Us: latencies[Math.ceil(0.99 * latencies.length) - 1] ?? 0,
+    completed: latencies.count,
+    errorRate: ended === 0 ? 0 : (ended - latencies.count) / ended,
+    p99Us: latencies.count === 0 ? 0 : latencies.quantile(0.99),
   };
 }
 

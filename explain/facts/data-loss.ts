@@ -36,9 +36,11 @@ function lossOf(result: RunResult, lost: Operation, cause: LossCause): Loss {
   const { at, node } = cause;
   const among = `including ${describeRequest(lost)}`;
   if (cause.kind === 'failover') {
-    const { was, became } = cause;
-    const text = `${node} becomes ${became} (was ${was}) and discards its unreplicated data, ${among}`;
-    return { at, node, text, row: rowOf(result, 'phase', cause) };
+    const { was, became, isDiscard } = cause;
+    const text = isDiscard
+      ? `${node}, which is no longer ${was}, discards its unreplicated data, ${among}`
+      : `${node} becomes ${became} (was ${was}) while it has unreplicated data, ${among}`;
+    return { at, node, text, row: rowOf(result, isDiscard ? 'note' : 'phase', cause) };
   }
   const { successor } = cause;
   if (successor !== undefined && successor.at < at) {
@@ -69,7 +71,11 @@ function lostDataText(crash: Fault['kind'] | undefined, diskFaults: readonly Fau
   return `the data that it had not persisted because of ${diskFaults.map(faultLine).join(' and ')}`;
 }
 
-function rowOf({ trace }: RunResult, kind: 'phase' | 'crash', { at, node }: Pick<LossCause, 'at' | 'node'>): number {
+function rowOf(
+  { trace }: RunResult,
+  kind: 'phase' | 'crash' | 'note',
+  { at, node }: Pick<LossCause, 'at' | 'node'>,
+): number {
   if (trace === undefined) return 0;
   const reader = readerOf(trace);
   for (let row = reader.firstAt(at); row > 0 && row <= reader.rows && trace.at[row - 1] === at; row++)

@@ -97,3 +97,16 @@ export class TraceReader {
 
 /** Returns a cached reader, which all sections of a report share. */
 export const readerOf = memoize((trace: TraceData) => new TraceReader(trace));
+
+/** The rows that belong to the event during which they were written. */
+export const OUTPUTS: ReadonlySet<string> = new Set([
+  'send',
+  'invoke',
+  'complete',
+  'note',
+  'phase',
+  'write',
+  'wake',
+  'duplicate',
+  'hold',
+]);

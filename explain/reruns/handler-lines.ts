@@ -3,11 +3,14 @@ import { countAtMost } from '../../sim/base/binary-search.ts';
 import { valueAt } from '../../sim/base/collections.ts';
 import type { Frame } from '../../sim/base/source-line.ts';
 import type { RunResult, Scenario, TraceData } from '../../sim/index.ts';
-import type { RunSources, SourceFile, SourcePlace, Step } from '../../sim/run/report-step.ts';
+import type { RunSources, SourceFile, StackFrame, Step } from '../../sim/run/report-step.ts';
 import { untabbed } from '../base/printable.ts';
 import { hasPrograms } from '../base/programs.ts';
 import { headline } from '../facts/headline.ts';
 import { readerOf } from '../facts/trace-reader.ts';
+import type { Handlers } from '../trace/event-steps.ts';
+import { overlaps } from '../trace/writers.ts';
+import { citedFrames, distinctFrame, keyOf, type Stack } from './call-stack.ts';
 import { WHOLE_RUN_EVENTS } from './repeat-run.ts';
 import { RowLines } from './row-lines.ts';
 
@@ -33,69 +36,86 @@ function maskedFile(frame: Frame, lines: RowLines, read: SourceReader): SourceFi
   return text.split('\n').length === file.text.split('\n').length ? { name: file.name, text } : undefined;
 }
 
-/** Returns `store.ts:12`, with as many folders as distinguish the file from the others. */
-function placeAmong(frame: Frame, frames: readonly Frame[]): string {
+/** Returns `store.ts`, with as many folders as distinguish the file from the others. */
+function fileAmong(frame: Frame, frames: readonly Frame[]): string {
   const partsOf = ({ path, file }: Frame): string[] => (path ?? file).split(/[/\\]/);
   const own = partsOf(frame);
   const others = frames.map(partsOf).filter((parts) => parts.join('/') !== own.join('/'));
   const tail = (parts: readonly string[], length: number): string => parts.slice(-length).join('/');
   let length = 1;
   while (others.some((parts) => tail(parts, length) === tail(own, length))) length++;
-  return `${tail(own, length)}:${frame.line}`;
+  return tail(own, length);
 }
 
-/** Returns the point of no return, or else the last of the steps that wrote what the check read, or else the last one. */
-function decidingStep(steps: readonly Step[], result: RunResult): Step | undefined {
+/** Returns the culprit, or else the point of no return, or else the last step that wrote what the check read, or else the last. */
+function decidingStep(steps: readonly Step[], result: RunResult, handlers: Handlers): Step | undefined {
   const { trace } = result;
   const check = headline(result).verdict?.check;
   const reads = trace?.checkReads?.find((one) => one.check === check)?.reads ?? [];
-  const overlap = (a: readonly unknown[], b: readonly unknown[]): boolean =>
-    a.every((key, i) => i >= b.length || String(key) === String(b[i]));
   const wroteRead = ({ row, node }: Step): boolean =>
-    trace?.changes?.[row]?.some(({ path }) => reads.some((read) => read.node === node && overlap(read.path, path))) ===
+    trace?.changes?.[row]?.some(({ path }) => reads.some((read) => read.node === node && overlaps(read.path, path))) ===
     true;
-  return steps.find(({ isDecisive }) => isDecisive) ?? steps.findLast(wroteRead) ?? steps.at(-1);
+  const culprit = steps.find(({ row }) => handlers.get(row)?.isCulprit);
+  return culprit ?? steps.find(({ isDecisive }) => isDecisive) ?? steps.findLast(wroteRead) ?? steps.at(-1);
 }
 
-function excerptOf({ text }: SourceFile, line: number): Step['excerpt'] {
+/** Returns the lines around the distinct one, and the other cited lines of its file. */
+function excerptOf({ text }: SourceFile, distinct: number, cited: readonly number[]): Step['excerpt'] {
   const all = text.trimEnd().split('\n');
-  if (line > all.length) return undefined;
-  const first = Math.max(1, line - CONTEXT_LINES);
-  const texts = all.slice(first - 1, line + CONTEXT_LINES).map((one) => untabbed(one).trimEnd());
-  const indent = Math.min(...texts.filter((one) => one !== '').map((one) => one.search(/\S/)));
-  return texts.map((one, i) => ({
-    number: first + i,
-    text: one.slice(indent, indent + LONGEST_LINE),
-    isMarked: first + i === line,
+  if (distinct > all.length) return undefined;
+  const isShown = (number: number): boolean => Math.abs(number - distinct) <= CONTEXT_LINES || cited.includes(number);
+  const shown = all.flatMap((one, i) => (isShown(i + 1) ? { number: i + 1, text: untabbed(one).trimEnd() } : []));
+  const indent = Math.min(...shown.filter((one) => one.text !== '').map((one) => one.text.search(/\S/)));
+  return shown.map(({ number, text: own }) => ({
+    number,
+    text: own.slice(indent, indent + LONGEST_LINE),
+    isMarked: cited.includes(number),
   }));
 }
 
-/** `fields` has, by row, the top-level field of each handler's most relevant change. Other steps have no handler. */
+/** Steps whose rows are not among `handlers` have no handler. */
 export function withHandlerLines(
   steps: readonly Step[],
-  fields: ReadonlyMap<number, unknown>,
+  handlers: Handlers,
   result: RunResult,
   scenario: Scenario,
   read?: SourceReader,
 ): readonly Step[] {
-  const handled = steps.filter(({ kind, row }) => kind !== 'violation' && kind !== 'fault' && fields.has(row));
+  const handled = steps.filter(({ kind, row }) => kind !== 'violation' && kind !== 'fault' && handlers.has(row));
   const rows = handled.map(({ row }) => row);
   const lines = RowLines.of(result, scenario, rows);
   if (lines === undefined) return steps;
-  const frames = new Map<Step, Frame>();
+  const stacks = new Map<Step, Stack>();
   for (const step of handled) {
-    const frame = lines.lineOf(step.row, fields.get(step.row));
-    if (frame !== undefined) frames.set(step, frame);
+    const { send = step.row, field } = handlers.get(step.row) ?? {};
+    const stack = lines.stackOf(send, field);
+    if (stack !== undefined) stacks.set(step, stack);
   }
-  const deciding = decidingStep([...frames.keys()], result);
+  const all = [...stacks.values()];
+  const allFrames = all.flatMap(({ frames }) => frames);
+  const deciding = decidingStep([...stacks.keys()], result, handlers);
   return steps.map((step) => {
-    const frame = frames.get(step);
-    if (frame === undefined) return step;
-    const file = step === deciding && read ? maskedFile(frame, lines, read) : undefined;
-    const excerpt = file && excerptOf(file, frame.line);
-    return { ...step, source: placeAmong(frame, [...frames.values()]), ...(excerpt && { excerpt }) };
+    const own = stacks.get(step);
+    if (own === undefined) return step;
+    // Work that is not awaited is the mistake of its first caller.
+    const distinct = handlers.get(step.row)?.send ? (own.path.at(-1) as Frame) : distinctFrame(own, all);
+    const cited = citedFrames(own, distinct);
+    const files = cited.map((frame) => fileAmong(frame, allFrames));
+    const places = cited.map(({ line }, i) => (files[i] === files[i - 1] ? line : `${files[i]}:${line}`));
+    const stack = own.frames.map((frame) => stackFrameOf(frame, fileAmong(frame, allFrames), distinct));
+    const file = step === deciding && read ? maskedFile(distinct, lines, read) : undefined;
+    const marked = cited.filter((frame) => locationOf(frame) === locationOf(distinct)).map(({ line }) => line);
+    const excerpt = file && excerptOf(file, distinct.line, marked);
+    return { ...step, source: places.join(' → '), stack, ...(excerpt && { excerpt }) };
   });
 }
+
+const stackFrameOf = (frame: Frame, file: string, distinct: Frame | undefined): StackFrame => ({
+  file,
+  line: frame.line,
+  callee: frame.callee.replace(/^Object\.|\.?<anonymous>$/g, ''),
+  ...(frame === distinct && { isDistinct: true }),
+});
 
 /** Returns the rows of custom nodes that a reader is likely to select: the steps, and the last rows up to the violation. */
 function rowsToLocate(trace: TraceData, steps: readonly Step[]): number[] {
@@ -127,35 +147,40 @@ export function sourcesOf(result: RunResult, scenario: Scenario, read: SourceRea
   const found = RowLines.of(result, scenario, rows);
   if (found === undefined) return undefined;
   const files: SourceFile[] = [];
-  const indices = new Map<string, number>();
-  const add = (file: SourceFile | undefined): number =>
-    file !== undefined && files.reduce((sum, { text }) => sum + text.length, file.text.length) <= MAX_CHARACTERS
-      ? files.push(file) - 1
-      : -1;
-  const placeOf = (frame: Frame | undefined): SourcePlace | undefined => {
-    if (frame === undefined) return undefined;
-    const index = valueAt(indices, locationOf(frame), () => add(maskedFile(frame, found, read)));
-    return index < 0 ? undefined : [index, frame.line];
+  const names = new Map<string, string | undefined>();
+  const add = (file: SourceFile | undefined): string | undefined => {
+    if (file === undefined) return undefined;
+    if (files.reduce((sum, { text }) => sum + text.length, file.text.length) > MAX_CHARACTERS) return undefined;
+    files.push(file);
+    return file.name;
   };
-  const lines: Record<number, SourcePlace> = {};
-  const writes: Record<number, (readonly [string, SourcePlace])[]> = {};
+  const stacks: StackFrame[][] = [];
+  const indices = new Map<string, number>();
+  /** `shown` is the frame at which the report opens the stack. */
+  const indexOf = ({ frames }: Stack, shown: Frame | undefined): number =>
+    valueAt(indices, `${frames.map(keyOf).join()} ${frames.indexOf(shown as Frame)}`, () => {
+      const own = frames.flatMap((frame) => {
+        const name = valueAt(names, locationOf(frame), () => add(maskedFile(frame, found, read)));
+        return name === undefined ? [] : stackFrameOf(frame, name, shown);
+      });
+      return stacks.push(own) - 1;
+    });
+  const lines: Record<number, number> = {};
+  const writes: Record<number, (readonly [string, number])[]> = {};
   // The files of the last rows come first, in case not all fit.
   for (const row of rows.toReversed()) {
     const fields = found.changedFields(row);
-    const frames = [...fields, undefined].map((field) => found.lineOf(row, field));
-    // A step's row has the line that the step cites.
-    const cited = steps.find((step) => step.row === row && step.source !== undefined)?.source;
-    const place = placeOf(frames.find((frame) => frame && cited?.endsWith(`:${frame.line}`)) ?? frames[0]);
-    if (place !== undefined) lines[row] = place;
+    const stack = found.stackOf(row, fields[0]);
+    if (stack !== undefined) lines[row] = indexOf(stack, stack.path[0]);
     for (const field of fields) {
-      const write = placeOf(found.writeOf(row, field));
-      if (write !== undefined) (writes[row] ??= []).push([String(field), write]);
+      const write = found.writeOf(row, field);
+      if (write !== undefined) (writes[row] ??= []).push([String(field), indexOf(write, write.frames[0])]);
     }
   }
   // A restart has the line that has loaded its state.
   for (const [boot, row] of Object.entries(trace.loadings ?? {})) {
-    const place = writes[row]?.[0]?.[1];
-    if (place !== undefined) lines[Number(boot)] = lines[row] = place;
+    const stack = writes[row]?.[0]?.[1];
+    if (stack !== undefined) lines[Number(boot)] = lines[row] = stack;
   }
-  return files.length === 0 ? undefined : { files, lines, writes };
+  return files.length === 0 ? undefined : { files, stacks, lines, writes };
 }

@@ -4,17 +4,17 @@
  */
 import { countBelow } from '../../sim/base/binary-search.ts';
 import { groupBy, valueAt } from '../../sim/base/collections.ts';
-import { sourceFrames, type Frame } from '../../sim/base/source-line.ts';
+import { sourceFrames } from '../../sim/base/source-line.ts';
 import type { RunResult, Scenario, TraceData } from '../../sim/index.ts';
 import type { World } from '../../sim/internal.ts';
 import type { Node } from '../../sim/world/node.ts';
 import { Events } from '../trace/events.ts';
+import { keyOf, stackOf, type Stack } from './call-stack.ts';
 import { followed, type Follower } from './followed-run.ts';
 import { rerun } from './rerun.ts';
 import { currentStack, RANK, Turn, watch, type Use } from './watched-node.ts';
 
-/** Matches a method. The body of an async method that TypeScript has down-levelled is `Class.<anonymous>`. */
-const METHOD = /^(?!Object\.)[\w$]+\.(?:[\w$#]+|<anonymous>)$|^#|^new /;
+const EMPTY_PAYLOADS: readonly unknown[] = [undefined, 'null', '{}'];
 
 /** Returns the rows of an instant whose nodes are those of `some`. */
 function rowsAt({ at, node }: TraceData, time: number, some: readonly number[]): number[] {
@@ -38,8 +38,8 @@ export class RowLines implements Follower {
   private stops: (() => void)[] = [];
   private isChecking = false;
   private world: World | undefined;
-  /** The number of frames of the code that has started the run. */
-  private callers = 0;
+  /** The frames of the code that has started the run. */
+  private callers: ReadonlySet<string> = new Set();
 
   private constructor(events: Events, rows: readonly number[]) {
     this.trace = events.trace;
@@ -67,23 +67,32 @@ export class RowLines implements Follower {
     return undefined;
   }
 
-  /** Returns the line of a sending, or else of the row's event. `field` is the top-level field of the state whose change matters most. */
-  lineOf(row: number, field?: unknown): Frame | undefined {
+  /** Returns the stack of a sending, or else of the row's event. `field` is the top-level field of the state that matters most. */
+  stackOf(row: number, field?: unknown): Stack | undefined {
     const site = this.sends.get(row);
-    if (site !== undefined) return this.frameOf(row, { rank: RANK.send, site });
-    const uses = this.turnsOfEvent(row).flatMap((turn) => turn.uses.concat(turn.fields.get(field) ?? []));
-    for (const use of uses.sort((a, b) => a.rank - b.rank).reverse()) {
-      const frame = this.frameOf(row, use);
-      if (frame !== undefined) return frame;
+    if (site !== undefined) return this.stackAt({ rank: RANK.send, site });
+    const { events } = this;
+    const isReply = (one: number): boolean =>
+      events.kind(one) === 'send' && events.isResponse(one) && !events.isError(one);
+    const hasValue = (one: number): boolean => isReply(one) && !EMPTY_PAYLOADS.includes(events.payload(one));
+    const returnRank = this.rowsOfEvent(row).some(hasValue) ? RANK.reply : RANK.return;
+    const turns = this.turnsOfEvent(row);
+    const returns = turns.map(({ lastReturn }): Use => ({ rank: returnRank, site: lastReturn }));
+    const uses = turns.flatMap((turn) => turn.uses.concat(turn.fields.get(field) ?? []));
+    const ranked = [...uses, ...returns].toSorted((a, b) => a.rank - b.rank).toReversed();
+    const isOwnReply = isReply(row) && events.eventOf[row] !== row;
+    for (const use of isOwnReply ? [...returns.toReversed(), ...ranked] : ranked) {
+      const stack = this.stackAt(use);
+      if (stack !== undefined) return stack;
     }
     return undefined;
   }
 
-  /** Returns the line at which an event has written a field, if the write itself was seen. */
-  writeOf(row: number, field: unknown): Frame | undefined {
+  /** Returns the stack at which an event has written a field, if the write itself was seen. */
+  writeOf(row: number, field: unknown): Stack | undefined {
     const uses = this.turnsOfEvent(row).map(({ fields }) => fields.get(field));
     const write = uses.findLast((use) => use?.rank === RANK.write);
-    return write && this.framesOf(write)[0];
+    return write && this.stackAt(write);
   }
 
   /** Returns the top-level fields of the state that the row's event has changed. */
@@ -112,25 +121,14 @@ export class RowLines implements Follower {
     return this.world?.mask?.(text) ?? text;
   }
 
-  /**
-   * An actor's line is that of its handler. An async node's is that of a write, or else of the innermost method of a class,
-   * because the functions around it only connect it to the node.
-   */
-  private frameOf(row: number, use: Use): Frame | undefined {
-    const frames = this.framesOf(use);
-    if (this.world?.named(this.events.node(row)).eventLoop === undefined) return frames.at(-1);
-    return frames.find(({ callee }) => use.rank === RANK.write || METHOD.test(callee)) ?? frames[0];
-  }
-
-  private framesOf({ rank, site }: Use): Frame[] {
-    const frames = sourceFrames(site);
-    // The stack of a wait has a limited depth, so it may lack the callers.
-    return rank === RANK.wait ? frames : frames.slice(0, Math.max(0, frames.length - this.callers));
+  private stackAt({ rank, site }: Use): Stack | undefined {
+    const frames = sourceFrames(site).filter((frame) => !this.callers.has(keyOf(frame)));
+    return stackOf(frames, rank === RANK.write);
   }
 
   start(world: World): void {
     this.world = world;
-    this.callers = sourceFrames(currentStack()).length;
+    this.callers = new Set(sourceFrames(currentStack()).map(keyOf));
     // The operations of async nodes then remember their places.
     if (world.guards.hasAsyncNodes) world.guards.traces = 1;
     const { recording } = world;
@@ -196,7 +194,10 @@ export class RowLines implements Follower {
     const own = this.wanted.get(world.now)?.filter((row) => trace.node[row - 1] === index) ?? [];
     const last = own.findLast((row) => row <= (world.trace?.trace.rows ?? 0)) ?? 0;
     // A turn that resumes after a wait and changes nothing has no row. It belongs to its outputs, or to its fsync.
-    const row = own.includes(current) ? current : last > turn.rowsBefore || events.kind(last) === 'sync' ? last : 0;
+    const next = own.find((one) => one > last) ?? 0;
+    const reply = events.kind(next) === 'send' && events.isResponse(next) ? next : 0;
+    const output = last > turn.rowsBefore || events.kind(last) === 'sync' ? last : reply;
+    const row = own.includes(current) ? current : output;
     if (row > 0) valueAt(this.turns, row, () => []).push(turn);
     const sends = own.filter((one) => one > turn.rowsBefore && events.kind(one) === 'send');
     for (const { message, site } of turn.sends) {

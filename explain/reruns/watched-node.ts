@@ -1,14 +1,21 @@
 /** Notes where the code of a custom node uses its state and its API during one turn. */
-import { builtInTypeOf, factsOf } from '../../sim/base/values/kinds.ts';
 import { isObject } from '../../sim/base/objects.ts';
+import { builtInTypeOf, isGetter } from '../../sim/base/values/kinds.ts';
+import { currentLoop } from '../../sim/async/current-loop.ts';
 import type { Node } from '../../sim/world/node.ts';
-import { isGetter } from '../../sim/base/values/kinds.ts';
-import { Closures, type PrivateUse } from '../../sim/run/shared-memory/closures.ts';
-import { withRealHost } from '../../sim/world/host/calls.ts';
-import { valueAt } from '../../sim/base/collections.ts';
+import { breakpointsOf } from './breakpoints.ts';
 
-/** A turn's line is that of its last use of the highest rank. One that only reads has returned at its last read. */
-export const RANK = { wait: 0, read: 1, send: 2, useOfChanged: 3, write: 4, journalWrite: 5 } as const;
+/** A turn's line is that of its last use of the highest rank. A return counts as a reply if its event sends a value back. */
+export const RANK = {
+  wait: 0,
+  return: 1,
+  read: 2,
+  reply: 3,
+  send: 4,
+  useOfChanged: 5,
+  write: 6,
+  journalWrite: 7,
+} as const;
 
 /** The stack is formatted only for the few uses whose line is wanted. */
 export interface Use {
@@ -43,9 +50,12 @@ function contentsOf(root: unknown): unknown[] {
 export class Turn {
   /** The uses in order. Orrery also uses a node's API, as for a reply, so the highest use may have no line. */
   readonly uses: Use[] = [];
-  /** The highest use of each top-level field that changes. */
+  /** The last write of each top-level field, or else its last use. */
   readonly fields: Map<unknown, Use> = new Map();
   readonly sends: { readonly message: unknown; readonly site: Error }[] = [];
+  /** The stack at the last return of a method of the state, or else of a handler. */
+  lastReturn: Error | undefined;
+  private hasMethodReturned = false;
   /** The number of trace rows when the turn began. */
   readonly rowsBefore: number;
   private readonly changing: ReadonlySet<unknown>;
@@ -70,18 +80,24 @@ export class Turn {
   }
 
   read(field: unknown, value: unknown): void {
-    if (!this.changing.has(field)) return this.note(RANK.read);
     this.settle(field);
     const site = currentStack();
     this.note(RANK.read, () => site);
     if (this.fields.get(field)?.rank !== RANK.write) this.fields.set(field, { rank: RANK.useOfChanged, site });
-    if (isObject(value)) this.lastReads.set(field, { value, contents: contentsOf(value), site });
+    if (isObject(value) && this.changing.has(field))
+      this.lastReads.set(field, { value, contents: contentsOf(value), site });
   }
 
   assigned(field: unknown): void {
     this.note(RANK.read);
     this.lastReads.delete(field);
     if (this.changing.has(field)) this.fields.set(field, { rank: RANK.write, site: currentStack() });
+  }
+
+  returned(isMethod: boolean): void {
+    if (this.hasMethodReturned && !isMethod) return;
+    this.hasMethodReturned = isMethod;
+    this.lastReturn = currentStack();
   }
 
   end(): void {
@@ -142,13 +158,14 @@ const watchAsync: Watcher = (node, turn) => {
   const { guards } = world;
   const acted = (action: string): void => {
     const message = /^(?:sends|calls) (.*)/.exec(action)?.[1];
-    if (message === undefined) turn()?.note(RANK.send);
-    else turn()?.sent(message);
+    if (message !== undefined) turn()?.sent(message);
+    else if (!action.startsWith('replies to ')) turn()?.note(RANK.send);
   };
   const outer = guards.asyncObserver;
   guards.asyncObserver = {
     acted: (own, action, data) => (own === node ? acted(action) : outer?.acted?.(own, action, data)),
     shown: (own) => (own === node ? turn()?.note(RANK.write) : outer?.shown?.(own)),
+    handles: (own, handler) => (own === node ? breakpointsOf(world).follow(handler) : outer?.handles?.(own, handler)),
     resumed: (own, site) => (own === node ? turn()?.note(RANK.wait, () => site) : outer?.resumed?.(own, site)),
   };
   const fields: PropertyDescriptorMap = hasFields(state) ? Object.getOwnPropertyDescriptors(state) : {};
@@ -167,51 +184,27 @@ const watchAsync: Watcher = (node, turn) => {
   };
 };
 
-type Listener = (use: PrivateUse) => void;
-
-/** The breakpoints of a run stay until it ends, because setting them is slow. */
-class PrivateUses {
-  readonly listeners = new Set<Listener>();
-  private readonly closures = withRealHost(Closures.open);
-  private readonly prototypes = new Set<object>();
-
-  constructor({ cleanUps }: Node['world']) {
-    cleanUps.push(() => this.closures?.close());
-  }
-
-  follow(instance: object): void {
-    const receive: Listener = (use) => this.listeners.forEach((listener) => listener(use));
-    for (
-      let own = Object.getPrototypeOf(instance);
-      own && !this.prototypes.has(own);
-      own = Object.getPrototypeOf(own)
-    ) {
-      this.prototypes.add(own);
-      for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(own)))
-        if (key !== 'constructor' && typeof value === 'function')
-          withRealHost(() => this.closures?.atPrivateUses(value, receive));
-    }
-  }
-}
-
-const privateUses = new WeakMap<object, PrivateUses>();
-
-/** Neither a proxy nor an accessor sees a private field. */
-const watchPrivateFields: Watcher = ({ state, world }, turn) => {
-  if (!hasFields(state) || !factsOf(state).hasPrivateFields) return () => {};
-  const uses = valueAt(privateUses, world, () => new PrivateUses(world));
-  const listener: Listener = ({ owner, name, value, isAssigned }) => {
-    if (owner !== state) return;
-    if (isAssigned) turn()?.assigned(name);
-    else turn()?.read(name, value);
-  };
-  uses.follow(state);
-  uses.listeners.add(listener);
-  return () => void uses.listeners.delete(listener);
+/** Neither a proxy nor an accessor sees a private field or a return. */
+const watchCode: Watcher = (node, turn) => {
+  const { state, world, actor } = node;
+  const breakpoints = breakpointsOf(world);
+  if (hasFields(state)) breakpoints.followClassOf(state);
+  if (node.eventLoop === undefined)
+    for (const handler of Object.values(actor.spec.on ?? {})) breakpoints.follow(handler);
+  const ownTurn = (): Turn | undefined =>
+    (currentLoop()?.node ?? world.nodes[world.queue.node]) === node ? turn() : undefined;
+  return breakpoints.listen({
+    used({ owner, name, value, isAssigned }) {
+      if (owner !== state) return;
+      if (isAssigned) turn()?.assigned(name);
+      else turn()?.read(name, value);
+    },
+    returned: (isMethod) => ownTurn()?.returned(isMethod),
+  });
 };
 
 /** Observes a node until the returned function is called. Watchers must be stopped in reverse order. */
 export const watch: Watcher = (node, turn) => {
-  const stops = [watchPrivateFields(node, turn), (node.eventLoop === undefined ? watchActor : watchAsync)(node, turn)];
+  const stops = [watchCode(node, turn), (node.eventLoop === undefined ? watchActor : watchAsync)(node, turn)];
   return () => stops.forEach((stop) => stop());
 };

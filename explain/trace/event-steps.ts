@@ -11,6 +11,7 @@ import { withAdditions } from './additions.ts';
 import { keptLines, pathText } from './change-text.ts';
 import { compactValue } from './compact-value.ts';
 import type { Draft, StepContext } from './context.ts';
+import { suspectsOf, type Handler, type Suspect } from './culprits.ts';
 import { EventText, listed } from './event-text.ts';
 import { Events } from './events.ts';
 import type { Site } from './fault-steps.ts';
@@ -49,14 +50,18 @@ export interface EventSteps {
   readonly values: readonly string[];
   /** By the id of an operation: the nodes that responded to it, if not all did. */
   readonly quorums: ReadonlyMap<number, string>;
-  /** By the row of each step that a custom actor handles: the top-level field of its most relevant change, if any. */
-  readonly handlers: ReadonlyMap<number, unknown>;
+  readonly handlers: Handlers;
 }
+
+/** By the row of each step that a custom node handles. */
+export type Handlers = ReadonlyMap<number, Handler>;
 
 const MAX_VALUES = 4;
 const MAX_CITED = 8;
 /** If the causal past has at most this many events that change a state, all of them are shown. */
 const SMALL_PAST = 15;
+/** If it has at most this many events of custom nodes, those that change nothing are shown too. */
+const TINY_PAST = 6;
 
 export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inquiry): EventSteps {
   const { witness, showsOnsets } = inquiry;
@@ -89,9 +94,12 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     [...requiredEvents(context, analysis, inquiry), ...path.required].filter(({ event }) => eligible[event] === 1),
     inquiry.most,
   );
-  const choices = showsOnsets
+  const choices: readonly Suspect[] = showsOnsets
     ? selected
-    : withAdditions(context, analysis, { faultAt: inquiry.faultAt, eligible }, selected);
+    : withSuspects(
+        withAdditions(context, analysis, { faultAt: inquiry.faultAt, eligible }, selected),
+        suspectsOf(context, analysis),
+      );
   const all = [...choices, ...(context.loss ? laterLosses(analysis, context.loss) : [])];
   const text = new EventText(analysis, new Set(all.map(({ event }) => event)));
   const steps = all.map((choice): Draft => ({
@@ -119,10 +127,19 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     handlers: new Map(
       choices
         .filter(({ event }) => events.isCustom(event) && events.kind(event) !== 'drop' && events.kind(event) !== 'boot')
-        .map(({ event }) => [event, notableChanges(analysis, event)[0]?.path[0]]),
+        .map((choice) => [choice.event, { field: notableChanges(analysis, choice.event)[0]?.path[0], ...choice }]),
     ),
     quorums: quorumsOf(events, showsOnsets ? [] : described),
   };
+}
+
+/** A suspect gets a step of its own, even if it was folded into another. */
+function withSuspects(choices: readonly Choice[], suspects: readonly Suspect[]): readonly Suspect[] {
+  const isOther = (event: number): boolean => suspects.every((suspect) => suspect.event !== event);
+  const others = choices
+    .filter(({ event }) => isOther(event))
+    .map((one) => ({ ...one, repeats: one.repeats.filter(isOther) }));
+  return [...others, ...suspects].toSorted((a, b) => a.event - b.event);
 }
 
 /** Returns the events that are shown whatever their scores. */
@@ -138,6 +155,9 @@ function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets,
   const changes = events.all.filter(
     (event) => past[event] === 1 && changesState(event) && !events.isOfFirstBoot(event),
   );
+  const handled = events.all.filter(
+    (event) => past[event] === 1 && events.isCustom(event) && !events.isOfFirstBoot(event) && isShown(event),
+  );
   const decisive = events.all.filter((event) => events.at(event) === decisiveAt && !events.isOnClient(event));
   const isStuck = verdict.kind === 'eventually';
   const violation = events.eventOf[relevance.focus.row] as number;
@@ -150,6 +170,7 @@ function requiredEvents(context: StepContext, analysis: Analysis, { showsOnsets,
     isShown(violation) && changesState(violation) ? violation : events.between(0, violation + 1).findLast(isEffect);
   const single = [
     ...(changes.length <= SMALL_PAST ? changes : []),
+    ...(handled.length <= TINY_PAST ? handled : []),
     ...events
       .between(0, relevance.focus.last + 1)
       .filter((event) => keptLines(analysis, event).length > 0)

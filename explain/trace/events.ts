@@ -9,21 +9,8 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
 import type { TraceData, TraceKind } from '../../sim/trace/trace.ts';
-import { readerOf, type TraceReader } from '../facts/trace-reader.ts';
+import { OUTPUTS, readerOf, type TraceReader } from '../facts/trace-reader.ts';
 import { termsOf, type NodeTerms } from '../facts/node-terms.ts';
-
-/** The rows that belong to the event during which they were written. */
-const OUTPUTS: ReadonlySet<string> = new Set([
-  'send',
-  'invoke',
-  'complete',
-  'note',
-  'phase',
-  'write',
-  'wake',
-  'duplicate',
-  'hold',
-]);
 
 /** The phases of a node that changes them more often describe its work, and not its role. */
 const MAX_ROLE_CHANGES = 60;
@@ -33,6 +20,7 @@ const RARE_SENTENCE = 12;
 export const formOf = (sentence: string): string => sentence.replaceAll(/\S*\d\S* ?/g, '');
 
 const ERROR_CODE = /"code":"([^"]*)"/;
+const WRITE_KIND = /"op":"\w+"/;
 const NO_CHANGES: readonly StateChange[] = [];
 /** In the state of a program, the hash changes with every event, and the output repeats its notes. */
 const PROGRAM_BOOKKEEPING: readonly unknown[] = ['digest', 'output'];
@@ -223,16 +211,23 @@ export class Events {
     return 0;
   }
 
-  /** Returns what a step says about an event apart from its values: its messages, lost messages and writes, and rival leaders. */
+  /** Returns what a step says about an event apart from its values: its messages, notes, writes and roles, and what is lost. */
   outline(event: number): string {
     let outline = this.kind(event) === 'drop' ? (this.trace.detail[event] ?? '') : '';
     for (let row = event; row > 0; row = this.next[row] as number) {
       if (this.kind(row) === 'send')
         outline += ` ${this.label(row)}${this.kind(this.fate[row] as number) === 'drop' ? ' lost' : ''}`;
-      else if (this.kind(row) === 'write') outline += this.kind(this.nextSyncOrCrash(row)) === 'crash' ? ' lost' : '';
-      else if (this.isRoleChange(row)) outline += ` ${this.rivalsOf(row).length}`;
+      else if (this.kind(row) === 'write')
+        outline += this.writeKind(row) + (this.kind(this.nextSyncOrCrash(row)) === 'crash' ? ' lost' : '');
+      else if (this.kind(row) === 'note') outline += ` ${formOf(this.label(row))}`;
+      else if (this.isRoleChange(row)) outline += ` ${this.label(row)} ${this.rivalsOf(row).length}`;
     }
     return outline + formOf(this.sentencesOf(event).join());
+  }
+
+  /** Returns what distinguishes a put from a deletion, in the row of a custom node's write. */
+  writeKind(row: number): string {
+    return WRITE_KIND.exec(this.trace.detail[row] ?? '')?.[0] ?? '';
   }
 
   /** Returns the other nodes that already have the leading role which a node takes in this row. */

@@ -26,7 +26,6 @@ export const UNUSUAL = 0.45;
 /** An object with more distinct keys is a table. */
 const MAX_FIELDS = 32;
 const NAME = /^[A-Za-z_]+$/;
-const WRITE = /"op":"\w+"/;
 const WORD = /^[A-Za-z _-]{1,24}$/;
 
 /** A change has one of these directions, or else the number of the word that it assigns. */
@@ -130,12 +129,20 @@ export class Frequencies {
     );
   }
 
+  /** Returns true if the events change a field in different directions, as when one sets a flag and the other clears it. */
+  areOpposite(event: number, other: number): boolean {
+    const { events } = this;
+    const isChangedByOther = (change: StateChange): boolean =>
+      events.changesOf(other).some((own) => this.fieldOf(other, own) === this.fieldOf(event, change));
+    return !this.changesAlike(other, event, events.changesOf(event).filter(isChangedByOther));
+  }
+
   /** Names the kinds of the event's effects: its type, with the field and the direction of a change, or with a write. */
   effectsOf(event: number): string[] {
     const { events } = this;
     const changes = events.changesOf(event).map((change) => this.changeFeature(this.fieldOf(event, change), change));
     const writes = events.rowsOf(event).filter((row) => events.kind(row) === 'write');
-    const operations = writes.map((row) => this.labelOf(row) + (WRITE.exec(events.trace.detail[row] ?? '')?.[0] ?? ''));
+    const operations = writes.map((row) => this.labelOf(row) + events.writeKind(row));
     return [...changes, ...operations].map((effect) => `${this.typeOf[event]} ${effect}`);
   }
 

@@ -243,7 +243,8 @@ export class Selection {
             isSame(other) &&
             canFold(other) &&
             outlineOf(other) === outline &&
-            frequencies.changesAlike(other, event, shown)),
+            frequencies.changesAlike(other, event, shown) &&
+            (events.isOfDesign(event) || !events.isCustom(event) || !frequencies.areOpposite(event, other))),
       );
   }
 }

@@ -11,7 +11,7 @@ import {
   type KnownSummary,
   type KnownWarning,
 } from '../../sim/search/known/known-finding.ts';
-import { migrateAccepted, withBundledNames } from '../../sim/migration/index.ts';
+import { currentCheckTitle, migrateAccepted, withBundledNames } from '../../sim/migration/index.ts';
 import { selectKnown } from '../../sim/search/known/select.ts';
 import { readText } from '../host/files.ts';
 import { isBundled, type LoadedScenario } from './loaded-scenario.ts';
@@ -46,7 +46,9 @@ export function parseKnownFile(given: string, path: string): KnownFile {
   const placeOf = (i: number): string => findings[i]?.place ?? path;
   return {
     path,
-    entries: parseKnownFindings(Array.isArray(data) ? findings.map(({ value }) => value) : data, path, placeOf),
+    entries: parseKnownFindings(Array.isArray(data) ? findings.map(({ value }) => value) : data, path, placeOf).map(
+      (entry) => ({ ...entry, check: currentCheckTitle(entry.check) }),
+    ),
     warnings: all.flatMap(({ value, place }) =>
       isKnownWarning(value) ? migrateAccepted(parseKnownWarning(value, place)) : [],
     ),

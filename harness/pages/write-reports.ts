@@ -244,6 +244,7 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     repro,
     sources,
     omitted,
+    remedies: entry.remedies,
     ...known,
     ...(regression && { regression }),
     ...(entry.docker && { docker: entry.docker }),

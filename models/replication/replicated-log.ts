@@ -86,6 +86,7 @@ export function retreat(log: readonly LogEntry[], index: number): number {
  */
 function cut(state: ReplicaState, length: number, ctx: ReplicaContext): void {
   ctx.disk.truncate(LOG_FILE, length);
+  ctx.announceDiscard();
   ctx.note(`truncates its log from ${state.log.length} to ${length} entries`);
   if (ctx.narrator)
     narrateEntries(state.log.slice(length), (write) => `discards ${write}, which the new primary does not have`, ctx);

@@ -10,6 +10,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { componentsByNode, componentsOf, controllersOf, isControlRole } from '../base/components.ts';
 import { boxesOf, type ComponentNodes } from '../map/boxes.ts';
 import { NodeMetrics } from '../summary/node-metrics.ts';
+import { summariseLoad } from '../summary/run-summary.ts';
 import { withoutSpares } from '../summary/resources.ts';
 import type { Unit } from './axes.ts';
 import { incomingCalls } from './incoming-calls.ts';
@@ -22,7 +23,8 @@ import {
   type NamedSeries,
   type ResourceSeries,
 } from './resource-series.ts';
-import { mergeSlos, slosOf, type ScopedSlo, type SloLine } from './slo-lines.ts';
+import type { ChartReference } from './panels.ts';
+import { chartOfSlo, mergeSlos, slosOf, type ScopedSlo, type SloLine } from './slo-lines.ts';
 
 /** The series of one instance of a component. */
 export interface InstanceSeries extends Pick<RequestSeries, 'offered' | 'errorRate' | 'totals'> {
@@ -63,6 +65,10 @@ export interface DashboardData {
   /** The components, with the most failed requests and then the highest utilisation first. */
   readonly components: readonly Subject[];
   readonly markers: readonly Marker[];
+  /** @internal The saturated component, whose charts are shown first. */
+  readonly overloaded?: string;
+  /** @internal The chart of a violated SLO that counts only some of the requests. */
+  readonly first?: ChartReference;
   /** The number of entries that were left out of each list to bound the size. */
   readonly omitted: { readonly clients: number; readonly components: number; readonly markers: number };
 }
@@ -115,8 +121,12 @@ export function dashboardOf(result: RunResult, options: DashboardOptions = {}): 
   );
   const subjects = byImpact(componentSubjects(servers, run));
   const markers = markersOf(result);
+  const { bottleneck } = summariseLoad(result);
+  const missed = run.slos.find(({ scope, line }) => line.isViolated && scope !== undefined);
   return {
     bins,
+    ...(bottleneck?.saturated && { overloaded: bottleneck.component }),
+    ...(missed && { first: chartOfSlo(missed) }),
     clients: [
       ...(clients.length > 1 ? [allClients(clients, clientNodes, run)] : []),
       ...clients.filter((client) => worst.has(client)),
@@ -171,13 +181,13 @@ function allClients(clients: readonly Subject[], nodes: readonly string[], run: 
   return { name: 'All clients', nodes: [], requests: sentRequests(nodes, run), ...endpointsOf(nodes, run), slos };
 }
 
-function endpointsOf(nodes: readonly string[], { bins, requests }: Run): Pick<Subject, 'endpoints'> {
+function endpointsOf(nodes: readonly string[], { bins, requests, slos }: Run): Pick<Subject, 'endpoints'> {
   const named = nodes.flatMap((node) => requests.get(node)?.filter(({ endpoint }) => endpoint !== undefined) ?? []);
   const endpoints = [...groupBy(named, ({ endpoint = '' }) => endpoint)].map(([name, own]): Subject => ({
     name,
     nodes: [],
     requests: recordedRequests(bins, [own]),
-    slos: [],
+    slos: mergeSlos(slos.filter(({ endpoint }) => endpoint === name).map(({ line }) => line)),
   }));
   return endpoints.length < 2 ? {} : { endpoints: bySeverity(endpoints).slice(0, MAX_ENDPOINTS) };
 }

@@ -155,6 +155,8 @@ export const variantLine = (
 export interface ChartReference {
   readonly title: string;
   readonly subject: string | undefined;
+  /** The chart has only the clients' requests to this endpoint, if they name it. */
+  readonly endpoint?: string | undefined;
 }
 
 /** The chart that comes before those of the clients. */

@@ -3,6 +3,7 @@ import { latencyLimitOf } from '../../explain/base/latency-limit.ts';
 import { typeAndScope } from '../../sim/base/check-type.ts';
 import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
 import { length } from '../../explain/base/quantity.ts';
+import type { ChartReference } from './panels.ts';
 
 export interface SloLine {
   readonly chart: 'latency' | 'errors';
@@ -17,6 +18,7 @@ export interface SloLine {
 /** An SLO line with the client group or component that it applies to. Without a scope it applies to all clients. */
 export interface ScopedSlo {
   readonly scope?: string;
+  readonly endpoint?: string;
   readonly line: SloLine;
 }
 
@@ -50,10 +52,18 @@ export function slosOf(verdicts: readonly Verdict[], names: ReadonlySet<string>)
     const scope = path.map(ownerOf).findLast((owner) => names.has(owner));
     const parts = path.filter((part) => !names.has(part) && !PERCENTILE.test(part));
     const label = [...parts, line.label].join(': ');
-    return [{ ...(scope === undefined ? {} : { scope }), line: { ...line, label, isViolated: status === 'violated' } }];
+    const endpoint = parts.findLast((part) => ownerOf(part) === scope)?.slice(`${scope}.`.length);
+    const place = { ...(scope !== undefined && { scope }), ...(endpoint !== undefined && { endpoint }) };
+    return [{ ...place, line: { ...line, label, isViolated: status === 'violated' } }];
   };
   return verdicts.flatMap((verdict) => linesOf(verdict, [typeAndScope(verdict).scope ?? []].flat()));
 }
+
+export const chartOfSlo = ({ scope, endpoint, line }: ScopedSlo): ChartReference => ({
+  title: line.chart === 'errors' ? 'Error rate' : 'Latency',
+  subject: scope,
+  endpoint,
+});
 
 /** Keeps one line for each threshold. It is violated if any of the equal lines is. */
 export function mergeSlos(lines: readonly SloLine[]): readonly SloLine[] {

@@ -21,6 +21,7 @@ import { mapSection } from './map-section.ts';
 import { hasPrograms } from '../../explain/base/programs.ts';
 import { programsSection } from './programs-section.ts';
 import { proofSection } from './proof-section.ts';
+import { remediesSection } from './remedies-section.ts';
 import { replayBar } from './replay-bar.ts';
 import type { HtmlOptions } from './report.ts';
 import { placeSection, type Sections } from './sections.ts';
@@ -53,7 +54,8 @@ export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing
   const events = html`${placeSection(parts, 'missing')}${eventsSection(trace || worker)}`;
   const load = [mapSection(result, trace), hasDashboard ? dashboardSection : ''];
   const faults = html`${witnessSection(result)} ${placeSection(parts, 'faults')}
-    <div id="past"></div>`;
+    <div id="past"></div>
+    ${options.remedies && remediesSection(options.remedies)}`;
   const viewer = html`<div class="work">
     <div class="figure is-diagram">${diagram}</div>
     <div class="details">${events}</div>
@@ -69,11 +71,13 @@ export function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing
       <div class="figure ${isAboutLoad ? 'is-load' : 'is-diagram'}">
         ${lessonSection(result, options)} ${codeSection(result.evidence)} ${isAboutLoad ? load : diagram}
       </div>
-      <div class="details">${isAboutLoad ? faults : [TABS, tab('Faults and events', faults, events)]}</div>
+      <div class="details">
+        ${isAboutLoad ? [faults, placeSection(parts, 'load')] : [TABS, tab('Faults and events', faults, events)]}
+      </div>
     </div>
     ${isAboutLoad && [componentsSection, TABS, tab('Trace', viewer)]}
     ${tab('Test', regressionSection(options.regression))} ${tab('Requests', !isMaelstrom && requestsSection(result))}
-    ${tab('Summary', maelstromSection(result), placeSection(parts, 'summary'), sessionsSection(result.sessions))}
+    ${tab('Summary', maelstromSection(result), placeSection(parts, 'summary'), !isAboutLoad && placeSection(parts, 'load'), sessionsSection(result.sessions))}
     ${!isAboutLoad && tab(hasDashboard ? 'Dashboard' : 'Map', load, hasDashboard && componentsSection)}
     ${tab(hasPrograms(result) ? 'Programs' : 'Output', isMaelstrom ? stderrSection(result) : programsSection(result))}
     ${tab('Metrics', services, placeSection(parts, 'measures'))}

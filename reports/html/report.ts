@@ -6,6 +6,7 @@
  * embedded data. If the simulator and the scenario are embedded, the report replays the run and compares the digests.
  */
 import { clipped, printable } from '../../explain/base/printable.ts';
+import type { Remedies } from '../../sim/experiment/remedies.ts';
 import type { RunSources } from '../../sim/run/report-step.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { Inevitability } from '../../sim/search/results/inevitability.ts';
@@ -100,6 +101,11 @@ export interface HtmlOptions {
   readonly docker?: readonly string[];
   /** The probability of the violation over time, if it has been computed. */
   readonly inevitability?: Inevitability;
+  /**
+   * The changes under which the checks of a design held.
+   * @internal
+   */
+  readonly remedies?: Remedies | undefined;
   /** The regression test, if a search found the run. */
   readonly regression?: RegressionText;
 }
@@ -121,6 +127,7 @@ const HTML_OPTIONS: OptionFields<Partial<HtmlOptions>> = {
   docker: true,
   inevitability: true,
   regression: true,
+  remedies: true,
 };
 
 function checkHtmlOptions(options: HtmlOptions): void {

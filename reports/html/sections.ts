@@ -10,7 +10,7 @@ import { faultsSection } from './faults-section.ts';
 import { metricsSection } from './metrics-section.ts';
 import { operationsSection } from './operations-section.ts';
 import { stepsSection } from './steps-section.ts';
-import { summarySection } from './summary-section.ts';
+import { loadSection, summarySection } from './summary-section.ts';
 import { missingRows } from './trace-sections.ts';
 import { html, Markup } from '../base/markup.ts';
 import { stepsOf } from '../../explain/trace/steps.ts';
@@ -20,6 +20,7 @@ export type SectionName =
   | 'faults'
   | 'missing'
   | 'summary'
+  | 'load'
   | 'measures'
   | 'operations'
   | 'checks'
@@ -37,6 +38,7 @@ export function renderSections(
   if (result.experiment !== undefined) return renderStaticSections(result);
   const measured = {
     summary: summarySection(result).text,
+    load: loadSection(result).text,
     measures: metricsSection(result).text,
     operations: html`${operationsSection(result)}`.text,
   };
@@ -53,6 +55,7 @@ export const renderStaticSections = (
   faults: html`${faultsSection(result, necessity, docker)}`.text,
   missing: html`${missingRows(result)}`.text,
   summary: '',
+  load: '',
   measures: '',
   operations: '',
   checks: html`${checksSection(result)}`.text,

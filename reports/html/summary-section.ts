@@ -10,7 +10,7 @@ import { clientTable, componentTable, formatBottleneck, formatSpan, resourceTabl
 
 export function summarySection(result: RunResult): Markup {
   const summary = summariseLoad(result);
-  const { clients, bottleneck, load } = summary;
+  const { clients, load } = summary;
   const warnings = runOutline({ result }).warnings.map(
     (one) => html`<p class="warning">${withCode(warningText(one))}</p>`,
   );
@@ -22,9 +22,17 @@ export function summarySection(result: RunResult): Markup {
       Clients offered load ${formatSpan(load)}. Latencies are those of successful requests, from their intended start.
       ${clients.some(({ recovery }) => recovery?.longestOutageUs !== undefined) && html`The outage is the longest one.`}
     </p>
-    ${summaryTable(clientTable(summary))} ${summaryTable(componentTable(summary))}
-    ${summaryTable(resourceTable(summary))}
+    ${summaryTable(clientTable(summary))} ${summaryTable(resourceTable(summary))} ${summaryTable(ledgerTable(summary))}
+    ${warnings}
+  </section>`;
+}
+
+export function loadSection(result: RunResult): Markup {
+  const summary = summariseLoad(result);
+  const { clients, bottleneck } = summary;
+  if (clients.length === 0) return html``;
+  return html`<section id="load" aria-label="Load of the components">
     ${bottleneck !== undefined && html`<p><strong>Bottleneck:</strong> ${isolated(formatBottleneck(bottleneck))}</p>`}
-    ${summaryTable(ledgerTable(summary))} ${warnings}
+    ${summaryTable(componentTable(summary))}
   </section>`;
 }

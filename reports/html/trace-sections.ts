@@ -114,6 +114,7 @@ export const sourceSection: Markup = html`<section id="source" aria-labelledby="
     <h2 id="source-title">Source</h2>
     <p id="source-said" class="quiet" role="status"></p>
   </div>
+  <div id="source-stack" role="group" aria-label="Call stack"></div>
   <div id="source-lines" tabindex="0" role="group" aria-labelledby="source-said"></div>
   ${NEEDS_SCRIPT}
 </section>`;

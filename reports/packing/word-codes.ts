@@ -12,13 +12,16 @@ const MIN_USES = 6;
 const SHORT = 112;
 const MAX_WORDS = SHORT + (128 - SHORT) * 128;
 
-/** Returns undefined if the dictionary is too small for the text. */
+/** Returns undefined if the dictionary is too small for the characters of the text. */
 export function encodeWords(text: string): Uint8Array | undefined {
   const uses = new Map<string, number>();
   for (const word of text.match(WORD) ?? []) uses.set(word, (uses.get(word) ?? 0) + 1);
   const chosen = [...uses].filter(([word, count]) => count >= MIN_USES || word > '\x7f');
-  if (chosen.length > MAX_WORDS) return undefined;
-  const ranked = chosen.sort((a, b) => b[1] - a[1]).map(([word]) => word);
+  const worth = ([word, count]: [string, number]): number =>
+    word > '\x7f' ? Number.MAX_SAFE_INTEGER : count * word.length;
+  const kept = chosen.sort((a, b) => worth(b) - worth(a));
+  if (kept.splice(MAX_WORDS).some(([word]) => word > '\x7f')) return undefined;
+  const ranked = kept.sort((a, b) => b[1] - a[1]).map(([word]) => word);
   const words = [...ranked.slice(0, SHORT), ...ranked.slice(SHORT).sort()];
   const codes = new Map(words.map((word, i) => [word, codeOf(i)]));
   const coded = text.replace(WORD, (word) => codes.get(word) ?? word);

@@ -1,36 +1,26 @@
 /** Connects the buttons and keyboard shortcuts to the selection and the visible time window. */
-import type { PageData } from '../html/page-data.ts';
 import { element } from './elements.ts';
 import { listenForKeys, numberKeys } from './keys.ts';
 import type { Panes } from './panes.ts';
 import { openTabOf } from './tabs.ts';
 
-/**
- * Returns the row to select first: the violation, otherwise the last role change, otherwise the first recorded step.
- */
-export function failureRow({ steps, focus }: PageData): number {
-  const shown = steps.filter(({ row }) => row > 0);
-  const step = shown.find(({ kind }) => kind === 'violation') ?? shown.findLast(({ kind }) => kind === 'phase');
-  return focus ?? (step ?? shown[0])?.row ?? 0;
-}
-
 export function wireControls(panes: Panes): void {
   const { stage, store, list } = panes;
   const showFailure = (): void => {
     const { page } = stage;
-    store.step = 0;
-    store.select(failureRow(page));
+    store.select(0);
+    store.start(page);
     store.show(page.opening[0], page.opening[1]);
   };
   const showAll = (): void => store.show(0, stage.page.end);
   const goToStep = (number: number): void => {
     const step = stage.page.steps[number - 1];
     if (step === undefined) return;
+    if (step.row === 0) store.goTo(step.at, stage.lastRowAt(step.at));
+    else list.go(step.row);
     store.step = number;
-    if (step.row === 0) return store.goTo(step.at, stage.lastRowAt(step.at));
-    list.go(step.row);
     // The violation can be dated later than its event. The map and the charts then show that time.
-    if (step.at !== stage.trace.at[step.row - 1]) store.instant = step.at;
+    if (step.row > 0 && step.at !== stage.trace.at[step.row - 1]) store.instant = step.at;
   };
   const keys = element('keys', HTMLElement);
   const toggle = element('show-keys', HTMLButtonElement);
@@ -83,12 +73,11 @@ export function wireControls(panes: Panes): void {
   });
 }
 
-/** Selects the next or previous step, unless the event list or the state has the focus. */
+/** Selects the next or previous step, unless the event list has the focus. */
 function move(panes: Panes, direction: 1 | -1, goToStep: (number: number) => void): void {
   const { stage, store, list } = panes;
   const focused = document.activeElement;
   if (focused?.closest('#events')) return list.step(direction);
-  if (focused?.id === 'state-frame') return focused.scrollBy(0, direction * 40);
   const now = stage.trace.at[store.row - 1] ?? store.missing ?? 0;
   const passed = stage.page.steps.filter(({ at }) => at <= now).length;
   const number = (panes.selectedStep() ?? (direction > 0 ? passed : passed + 1)) + direction;
@@ -108,7 +97,9 @@ function wireSearch(panes: Panes): HTMLInputElement | undefined {
   };
   search.addEventListener('input', find);
   search.addEventListener('keydown', ({ key }) => {
-    if (key === 'Enter') panes.showFound();
+    if (key !== 'Enter') return;
+    panes.showFound();
+    element('event-list', HTMLElement)?.focus({ preventScroll: true });
   });
   if (store.words !== '') {
     search.value = store.words;

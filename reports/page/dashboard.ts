@@ -27,7 +27,7 @@ export interface Variant {
 export interface Dashboard {
   /** Shows another run. The selected component, client group and endpoint are kept if that run has them. */
   show(data: DashboardData | undefined, others?: readonly Variant[], first?: FirstChart): void;
-  /** Selects a component by its name or by one of its nodes. An unknown one is ignored. Initially the first in the list is shown. */
+  /** Selects a component by its name or by one of its nodes. An unknown one is ignored. Initially the overloaded one is shown, or the first. */
   select(component: string | undefined): void;
   /** Moves the cursor, and shows the values at that time in the legends. */
   setTime(at: Micros | undefined): void;
@@ -137,7 +137,7 @@ class Mounted implements Dashboard {
   }
 
   show(data: DashboardData | undefined, others: readonly Variant[] = [], first?: FirstChart): void {
-    this.#first = first;
+    this.#first = first ?? data?.first;
     this.#data = data;
     this.#others = others;
     this.#clients.root.hidden = data === undefined;
@@ -174,7 +174,7 @@ class Mounted implements Dashboard {
     const missing = clients.slice(1).filter(({ slos }) => slos.some(({ isViolated }) => isViolated));
     const usual = (missing.length < clients.length - 1 ? missing[0] : undefined) ?? clients[0];
     const group = findSubject(clients, this.#groupName) ?? usual;
-    const component = selectable(data, this.#component) ?? components[0];
+    const component = selectable(data, this.#component ?? data.overloaded) ?? components[0];
     if (group !== undefined) this.#showClients(data, group);
     if (component !== undefined) {
       const panels = this.#panelsOf(component, (other) => selectable(other, component.name));
@@ -200,18 +200,24 @@ class Mounted implements Dashboard {
       subject,
       data.clients.indexOf(group),
       title,
-      withFirst(panels, this.#firstPanel(data, group, panels)),
+      withFirst(panels, this.#firstPanel(data, group, subject, panels)),
     );
   }
 
-  #firstPanel(data: DashboardData, group: Subject, panels: readonly Panel[]): Panel | undefined {
+  #firstPanel(data: DashboardData, group: Subject, shown: Subject, panels: readonly Panel[]): Panel | undefined {
     const first = this.#first;
     if (first === undefined || 'lines' in first) return first;
-    const subject = selectable(data, first.subject) ?? group;
+    const find = (one: DashboardData): Subject | undefined =>
+      findSubject((findSubject(one.clients, first.subject) ?? one.clients[0])?.endpoints ?? [], first.endpoint) ??
+      selectable(one, first.subject);
+    const subject = find(data) ?? shown;
     const isWanted = ({ title }: Panel): boolean => title === first.title;
-    if (subject === group) return panels.find(isWanted);
-    const panel = this.#panelsOf(subject, (other) => selectable(other, subject.name)).find(isWanted);
-    return panel && { ...panel, title: `${panel.title} of ${subject.name}` };
+    if (subject === shown) return panels.find(isWanted);
+    const panel = this.#panelsOf(subject, (other) => find(other) ?? findSubject(other.clients, group.name)).find(
+      isWanted,
+    );
+    const all = first.endpoint === undefined || first.endpoint === subject.name ? '' : ', all endpoints';
+    return panel && { ...panel, title: `${panel.title} of ${subject.name}${all}` };
   }
 
   /** `find` returns the same subject in another variant. */

@@ -7,6 +7,7 @@ import type { EngineRequest } from './engine/messages.ts';
 import { pastChanges, statesAt, trackOf } from './engine/states-at.ts';
 import type { Panes } from './panes.ts';
 import { StatePane } from './state-pane.ts';
+import { storedValues } from './stored-values.ts';
 import { textOf } from './unpack.ts';
 
 const UNKNOWN = 'not available: the browser could not reproduce the recorded run';
@@ -24,7 +25,9 @@ export async function showEmbeddedStates(panes: Panes): Promise<void> {
       return { row: history.lastWrite(trace.nodes.indexOf(request.node), request.path, request.row) };
     if (request.name === 'past') return pastChanges(history, trace, request);
     const answer = statesAt(history, trace, request);
-    return { ...answer, states: answer.states.filter(({ fields }) => fields.length > 0) };
+    const hasStored = (name: string): boolean =>
+      storedValues(panes.stage.trace, trace.nodes.indexOf(name), at.length).length > 0;
+    return { ...answer, states: answer.states.filter((state) => state.fields.length > 0 || hasStored(state.node)) };
   };
   new StatePane({ ask } as StateSource, panes);
 }

@@ -19,6 +19,7 @@ export interface FaultTableParts {
   readonly partTitle?: string;
   /** The outcome of the original run without each fault, by fault id. If absent, the column is hidden. */
   readonly without?: ReadonlyMap<string, string>;
+  readonly withoutTitle: string;
   /** The step that each fault follows in the displayed run, by fault id. */
   readonly timings: ReadonlyMap<string, string>;
   /** The ids of the faults whose fields are expanded. */
@@ -34,7 +35,7 @@ export function faultTable(parts: FaultTableParts): HTMLTableElement {
   const head = makeElement('tr', '');
   const titles = ['on', 'fault', 'window', 'effects', ...(partTitle === undefined ? [] : [partTitle])];
   for (const title of titles) head.append(heading(title));
-  if (without !== undefined) head.append(heading('without it'));
+  if (without !== undefined) head.append(heading(parts.withoutTitle));
   const thead = makeElement('thead', '');
   thead.append(head);
   const body = makeElement('tbody', '');

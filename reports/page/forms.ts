@@ -25,13 +25,13 @@ function control({ name, value, kind, choices = [], disabled = false, changed }:
   if (kind === 'text') {
     const input = makeElement('input', '');
     input.type = 'text';
-    input.value = value;
+    input.defaultValue = value;
     input.size = Math.max(6, Math.min(24, value.length + 1));
     input.spellcheck = false;
     input.autocomplete = 'off';
     input.name = name;
     input.disabled = disabled;
-    input.addEventListener('change', () => changed(input.value));
+    input.addEventListener('change', () => changed((input.defaultValue = input.value)));
     return input;
   }
   const select = makeElement('select', '');
@@ -52,4 +52,15 @@ export function button(text: string, act: () => void, className = ''): HTMLButto
   pressed.type = 'button';
   pressed.addEventListener('click', act);
   return pressed;
+}
+
+/** Returns whether a text field within `root` has the focus and input that the user has not committed. */
+export function isTypingIn(root: Element): boolean {
+  const input = document.activeElement;
+  return (
+    input instanceof HTMLInputElement &&
+    input.type === 'text' &&
+    input.value !== input.defaultValue &&
+    root.contains(input)
+  );
 }

@@ -1,18 +1,20 @@
-/** Global keyboard shortcuts. They are disabled while an input has the focus. */
+/** Global keyboard shortcuts. They are disabled while a form field has the focus. */
 export interface KeyActions {
   readonly [key: string]: () => void;
 }
+
+/** Elsewhere, the arrow keys belong to the control or the scrolling area that has the focus. */
+const MOVES_SELECTION = 'body, #diagram, #minimap, #steps *, #events *';
 
 export function listenForKeys(actions: KeyActions): void {
   document.addEventListener('keydown', (event) => {
     if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
     const { target } = event;
-    if (target instanceof HTMLInputElement) {
-      if (event.key !== 'Escape' && event.key !== 'Enter') return;
-      target.blur();
-      event.preventDefault();
+    if (target instanceof HTMLInputElement || target instanceof HTMLSelectElement) {
+      if (event.key === 'Escape') target.blur();
       return;
     }
+    if (event.key.startsWith('Arrow') && target instanceof Element && !target.matches(MOVES_SELECTION)) return;
     const action = actions[event.key];
     if (action === undefined) return;
     event.preventDefault();

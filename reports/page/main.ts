@@ -3,12 +3,13 @@
  */
 import type { RunSources } from '../../sim/run/report-step.ts';
 import type { PageData } from '../html/page-data.ts';
-import { failureRow, offerCopy, wireControls } from './controls.ts';
+import { offerCopy, wireControls } from './controls.ts';
 import { mountStaticDashboard } from './dashboard-pane.ts';
 import { readJson, readTrace } from './decode.ts';
 import { showEmbeddedStates } from './embedded-states.ts';
 import { Engine } from './engine-client.ts';
 import type { Extension } from './extension.ts';
+import { keepFocus } from './keep-focus.ts';
 import { Panes } from './panes.ts';
 import { rerun } from './rerun.ts';
 import { showSources } from './source-pane.ts';
@@ -25,27 +26,33 @@ async function start(): Promise<void> {
   const parts = readSections();
   // The store overwrites the fragment, and its target may exist only after the replay.
   const { hash } = location;
+  keepFocus();
   mountTabs();
   mountDiagram();
   offerCopy();
   const trace = await readTrace();
   const stage = new Stage(page, trace);
   const store = new Store(page.opening, page.end, () => stage.eventAxis);
+  const engine = Engine.inPage();
   const drawn = document.getElementById('event-list') !== null;
   const panes = drawn ? new Panes(stage, store) : undefined;
   if (panes !== undefined) {
-    const open = (): boolean => {
-      const found = store.readHash(stage.trace.at.length);
+    const open = (address: string): boolean => {
+      store.open(address);
+      // Without the simulator, the recorded run is the only one.
+      if (engine === undefined) store.edits = '';
+      const found = store.restore(stage.trace.at.length);
       // If the link names an event but no time window, scroll to the event.
-      if (found && !location.hash.includes('v=')) store.reveal(stage.trace.at[store.row - 1] ?? 0);
+      if (found && !address.includes('v=')) store.reveal(stage.trace.at[store.row - 1] ?? 0);
       return found;
     };
-    if (!open()) {
-      store.row = failureRow(page);
+    if (!open(hash)) {
+      store.start(page);
       store.instant = page.map?.opening;
     }
+    if (store.edits !== '') document.body.dataset['run'] = 'outdated';
     addEventListener('hashchange', () => {
-      open();
+      open(location.hash);
       store.changed();
     });
     wireControls(panes);
@@ -54,7 +61,6 @@ async function start(): Promise<void> {
     panes.redraw();
   } else mountStaticDashboard(page.dashboard);
   await (globalThis as Extension).extendReport?.(panes);
-  const engine = Engine.inPage();
   const again = panes && (engine ? rerun({ engine, panes, parts, trace }) : showEmbeddedStates(panes));
   // A report without a trace is ready only after the replay.
   if (trace === undefined) await again;

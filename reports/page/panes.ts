@@ -118,11 +118,14 @@ export class Panes {
 
   /** Returns the number of the step at the selection, if there is one. */
   selectedStep(): number | undefined {
-    const { row, step, missing, instant } = this.store;
+    const { row, step, field, missing, instant } = this.store;
     const here = this.stage.page.steps.filter((one) =>
       one.row > 0 ? one.row === row : one.at === (missing ?? instant),
     );
-    const chosen = here.find(({ number }) => number === step) ?? here.find(({ kind }) => kind === 'violation');
+    // A value has led to the event that wrote it.
+    const writer = field === undefined ? undefined : here.find(({ kind }) => kind !== 'violation');
+    const chosen =
+      here.find(({ number }) => number === step) ?? writer ?? here.find(({ kind }) => kind === 'violation');
     return (chosen ?? here[0])?.number;
   }
 

@@ -8,7 +8,6 @@ import type { Sections } from '../html/sections.ts';
 import { planOf } from '../views/plan.ts';
 import { length } from '../../explain/base/quantity.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
-import { failureRow } from './controls.ts';
 import { element } from './elements.ts';
 import { embedded } from './embedded.ts';
 import { showEmbeddedStates } from './embedded-states.ts';
@@ -57,18 +56,19 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
     }
     if (equal) new StatePane(engine, panes);
     else await showEmbeddedStates(panes);
-    const restore = (): Promise<DisplayData> => {
-      notify(outcome, repro);
-      return Promise.resolve(recordedRun(page, shown?.page, whole, trace ?? shown?.trace));
-    };
+    const restore = (): DisplayData => recordedRun(page, shown?.page, whole, trace ?? shown?.trace);
+    const say = (text?: string, className = ''): void =>
+      text === undefined ? void notify(outcome, repro) : showStatus(text, className);
     const { necessity = [], inevitability } = findings;
     const known = new Map(necessity.map(({ id, without }) => [id, without]));
     const timings = new Map([...necessity, ...page.faults].flatMap(({ id, timing }) => (timing ? [[id, timing]] : [])));
-    new WhatIf({ engine, panes, repro, record, outcome, known, timings, restore, showStatus });
+    new WhatIf({ engine, panes, repro, record, outcome, known, timings, restore, showStatus: say });
     const jump = (at: number): void => panes.store.reveal(at);
-    if (equal) new InevitabilityPane({ engine, plan, page: panes.stage.page, found: inevitability, jump });
+    if (equal) new InevitabilityPane({ engine, plan, page: shown?.page ?? page, found: inevitability, jump });
   } catch (error) {
     showStatus(`The run cannot be replayed in the browser: ${(error as Error).message}`, 'mark violated');
+    panes.store.edits = '';
+    document.body.dataset['run'] = 'recorded';
     await showEmbeddedStates(panes);
   }
 }
@@ -97,8 +97,9 @@ const completed = (written: Sections, made: Sections, { necessity }: Findings): 
 function showMade(panes: Panes, { page, trace }: DisplayData): void {
   const { stage, store } = panes;
   stage.show('recorded', page, trace);
-  if (!store.readHash(stage.trace.at.length)) {
-    store.row = failureRow(page);
+  // The row of an address with edits belongs to the edited run.
+  if (store.edits !== '' || !store.restore(stage.trace.at.length)) {
+    store.start(page);
     store.instant = page.map?.opening;
     store.show(page.opening[0], page.opening[1]);
   }

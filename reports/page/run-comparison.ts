@@ -36,6 +36,22 @@ export function describeChange(recorded: Outcome, changed: Outcome): VerdictLabe
   return { text: `✓ holds: ${name}${remark}`, look: 'held' };
 }
 
+/** Replaces the verdict at the top with that of the edited run, or restores it if there is no label. */
+export function showHeadline(label: VerdictLabel | undefined, outcome?: Outcome, edits: readonly string[] = []): void {
+  document.getElementById('what-if-outcome')?.remove();
+  if (label === undefined) return;
+  const box = makeElement('div', `outcome is-${label.look}`);
+  box.id = 'what-if-outcome';
+  const head = makeElement('p', '');
+  head.append(
+    makeElement('span', `mark ${label.look}`, label.text),
+    ' ',
+    makeElement('span', 'quiet', `What if: ${printable(edits.join('; '))}`),
+  );
+  box.append(head, makeElement('p', 'sentence', clipped(printable(outcome?.sentence ?? ''), 600)));
+  document.querySelector('.run-header')?.append(box);
+}
+
 export interface Compared {
   readonly recorded: Outcome;
   readonly changed: Outcome;

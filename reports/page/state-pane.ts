@@ -2,9 +2,11 @@
  * Shows each node's state at the selected event, starting with the changes that the event made. The simulator worker
  * computes the states.
  */
-import { printable } from '../../explain/base/printable.ts';
+import { clipped, printable } from '../../explain/base/printable.ts';
+import { OUTPUTS } from '../../explain/facts/trace-reader.ts';
 import { countBelow } from '../../sim/base/binary-search.ts';
 import type { StatePath } from '../../sim/trace/state-changes.ts';
+import type { PageTrace } from '../packing/trace-columns.ts';
 import { clockLines, localClock } from '../views/node-clock.ts';
 import { instant } from '../../explain/base/quantity.ts';
 import { element, makeElement } from './elements.ts';
@@ -14,7 +16,20 @@ import { button } from './forms.ts';
 import type { Panes } from './panes.ts';
 import { offerPastChanges } from './past-changes.ts';
 import { readable } from './readable-json.ts';
+import { storedValues, type StoredValue } from './stored-values.ts';
 import { Tracks } from './tracks.ts';
+
+const MAX_STORED = 12;
+const storedText = (text: string): string => printable(clipped(readable(text), 200));
+
+/** Returns the last of the rows that an event has produced. */
+function endOfEvent({ kinds, kind, node, at }: PageTrace, row: number): number {
+  const isOutput = (i: number): boolean =>
+    node[i] === node[row - 1] && at[i] === at[row - 1] && OUTPUTS.has(kinds[kind[i] as number] as string);
+  let end = row;
+  while (isOutput(end)) end++;
+  return end;
+}
 
 export class StatePane {
   readonly #engine: StateSource;
@@ -107,12 +122,15 @@ export class StatePane {
     const at = stage.trace.at[row - 1] ?? 0;
     const where = stage.page.nodes[stage.trace.node[(event ?? 0) - 1] as number] ?? '';
     this.#showStatus(`after row ${row}, at ${instant(at)}`);
+    const end = event === undefined ? row : endOfEvent(stage.trace, row);
+    const storedOn = (node: string): StoredValue[] => storedValues(stage.trace, stage.page.nodes.indexOf(node), end);
+    const stored = storedOn(where).filter((value) => value.row >= (event ?? Infinity));
     const summary =
       event === undefined
         ? [makeElement('p', 'quiet', 'This is the state at the time of the violation.')]
-        : [...this.#sending(event), ...this.#changes(where, changes, changedBy, event)];
+        : [...this.#sending(event), ...this.#changes(where, changes, stored, changedBy, event)];
     element('state-changes', HTMLElement)?.replaceChildren(...summary);
-    const cards = states.map((state) => this.#card(state, row, state.node === where));
+    const cards = states.map((state) => this.#card(state, storedOn(state.node), row, state.node === where));
     element('state-nodes', HTMLElement)?.replaceChildren(...cards);
     element('state-frame', HTMLElement)?.scrollTo(0, 0);
     for (const link of document.querySelectorAll<HTMLElement>('#state-nodes [data-row]'))
@@ -131,8 +149,14 @@ export class StatePane {
   }
 
   /** Renders the changes that the row `event` made. An old value leads to the event that had written it. */
-  #changes(node: string, changes: readonly StateChange[], event: number, selected: number): HTMLElement[] {
-    if (changes.length === 0) return [makeElement('p', 'quiet', 'This event changed no state.')];
+  #changes(
+    node: string,
+    changes: readonly StateChange[],
+    stored: readonly StoredValue[],
+    event: number,
+    selected: number,
+  ): HTMLElement[] {
+    if (changes.length + stored.length === 0) return [makeElement('p', 'quiet', 'This event changed no state.')];
     const list = makeElement('ul', 'changes');
     for (const { path, keys, before, after } of changes) {
       const item = makeElement('li', '');
@@ -146,7 +170,17 @@ export class StatePane {
       );
       list.append(item);
     }
-    return event === selected
+    for (const { key, text } of stored) {
+      const item = makeElement('li', '');
+      item.append(
+        makeElement('span', 'quiet', `storage of ${printable(node)}: `),
+        makeElement('strong', '', printable(key)),
+        ' ',
+        makeElement('ins', '', storedText(text)),
+      );
+      list.append(item);
+    }
+    return event === selected || changes.length === 0
       ? [list]
       : [makeElement('p', 'quiet', `This is part of the event in row ${event}, which changed:`), list];
   }
@@ -176,7 +210,12 @@ export class StatePane {
     return [text.slice(0, 1), ...items.slice(1), text.slice(-1)];
   }
 
-  #card({ node, changedBy, isModel, fields }: NodeState, row: number, here: boolean): HTMLElement {
+  #card(
+    { node, changedBy, isModel, fields }: NodeState,
+    stored: readonly StoredValue[],
+    row: number,
+    here: boolean,
+  ): HTMLElement {
     const at = this.#panes.stage.trace.at[row - 1] ?? 0;
     const card = makeElement('div', here ? 'state is-here' : 'state');
     const head = makeElement('p', 'state-head');
@@ -200,8 +239,21 @@ export class StatePane {
       list.append(entry(this.#term(node, field.name, field.plain), this.#value(node, field, row), style));
     }
     if (list.childElementCount > 0) card.append(list);
-    else card.append(makeElement('p', 'quiet', fields.length === 0 ? 'no state' : 'unchanged in this window'));
+    else if (stored.length === 0)
+      card.append(makeElement('p', 'quiet', fields.length === 0 ? 'no state' : 'unchanged in this window'));
+    if (stored.length > 0) card.append(...this.#storage(stored));
     return card;
+  }
+
+  /** A fault can lose or damage what was written, so these are the writes and not the contents. */
+  #storage(stored: readonly StoredValue[]): HTMLElement[] {
+    const list = makeElement('dl', 'storage');
+    for (const { key, text, row, risk } of stored.slice(-MAX_STORED)) {
+      const link = button(storedText(text), () => this.#panes.list.go(row), 'plain');
+      list.append(entry(makeElement('dt', '', printable(key)), [link, risk && ` (${risk})`], ''));
+    }
+    const more = stored.length > MAX_STORED ? `, ${MAX_STORED} of ${stored.length} keys` : '';
+    return [makeElement('p', 'quiet', `last writes to storage${more}`), list];
   }
 
   /** Renders a field's name. For a primitive field, it is a button that charts the value over time. */

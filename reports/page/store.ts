@@ -1,7 +1,10 @@
 /**
- * The state that all panes share: the selected row, the current time and the visible time window. It is stored in the
- * URL fragment, so that a view can be shared.
+ * The state that all panes share: the selection, the current time, the visible time window and the edits of a what-if
+ * run. It is stored in the URL fragment, so that a view can be shared.
  */
+import { isRecord } from '../../sim/base/objects.ts';
+import type { PageData } from '../html/page-data.ts';
+import { AddressWriter } from './address-writer.ts';
 import { type Axis, LINEAR } from './axis.ts';
 
 export interface View {
@@ -26,6 +29,8 @@ export class Store {
   past = false;
   /** The search query for the event list. */
   words = '';
+  /** The edits of a what-if run as JSON, or an empty string. */
+  edits = '';
   /** A time that the user selected but that was not recorded. */
   missing: number | undefined;
   /** A time that the user selected directly. If undefined, the time of the selected event applies. */
@@ -33,6 +38,9 @@ export class Store {
   end: number;
   readonly #eventAxis: () => Axis;
   readonly #listeners: (() => void)[] = [];
+  readonly #writer = new AddressWriter();
+  /** The address that was opened, until the user selects something else. */
+  #opened: URLSearchParams | undefined;
   #scheduled = false;
 
   constructor(opening: readonly [number, number], end: number, eventAxis: () => Axis) {
@@ -60,12 +68,37 @@ export class Store {
     this.#listeners.push(listener);
   }
 
+  /** Selects the step whose code the terminal shows, or else the violation, the last change of role or the first step. */
+  start({ steps, focus }: PageData, row = focus): void {
+    const shown = steps.filter((step) => step.row > 0);
+    const step =
+      shown.find(({ excerpt }) => excerpt !== undefined) ??
+      shown.find(({ kind }) => kind === 'violation') ??
+      shown.findLast(({ kind }) => kind === 'phase') ??
+      shown[0];
+    this.row = row ?? step?.row ?? 0;
+    this.step = row === undefined ? (step?.number ?? 0) : 0;
+  }
+
+  edit(edits: string): void {
+    this.edits = edits;
+    this.#moved();
+  }
+
+  /** Makes the next address an entry of its own in the browser's history. */
+  #moved(): void {
+    this.#opened = undefined;
+    this.#writer.moved();
+    this.changed();
+  }
+
   select(row: number): void {
     this.row = row;
+    this.step = 0;
     this.field = undefined;
     this.missing = undefined;
     this.instant = undefined;
-    this.changed();
+    this.#moved();
   }
 
   /** Goes to time `at`. `row` is the last event before it, or 0 if that time was not recorded. */
@@ -84,11 +117,9 @@ export class Store {
 
   /** Goes to a time that was not recorded. */
   miss(at: number): void {
-    this.row = 0;
+    this.select(0);
     this.missing = at;
-    this.instant = undefined;
     this.reveal(at);
-    this.changed();
   }
 
   show(from: number, to: number): void {
@@ -139,27 +170,59 @@ export class Store {
     });
   }
 
-  /**
-   * Restores the view from a fragment such as `#e=12&v=100_200&t=150&c=1&q=order` or `#event=12`. Returns true if it
-   * selects a row.
-   */
-  readHash(rows: number): boolean {
-    const parts = new URLSearchParams(location.hash.slice(1));
-    const row = Number(parts.get('e') ?? parts.get('event'));
+  /** Opens a fragment such as `#e=12&s=4&v=100_200&t=150&c=1&q=order` or `#event=12`. `restore` then applies its selection. */
+  open(hash: string): void {
+    const parts = new URLSearchParams(hash.slice(1));
+    // An anchor of the page selects nothing.
+    if (!hash.includes('=')) return;
+    this.#opened = parts;
     this.past = parts.get('c') === '1';
     this.isLinear = parts.get('l') === '1';
     this.words = parts.get('q') ?? '';
+    this.edits = validEdits(parts.get('w') ?? '');
+  }
+
+  /** Applies the selection of the opened address to a run with this many rows. Returns true if it has one. */
+  restore(rows: number): boolean {
+    const parts = this.#opened;
+    if (parts === undefined) return false;
+    const row = Number(parts.get('e') ?? parts.get('event'));
+    const step = Number(parts.get('s'));
     const [from = NaN, to = NaN] = (parts.get('v') ?? '').split('_').map(Number);
-    if (Number.isInteger(row) && row > 0 && row <= rows) this.row = row;
     const at = parts.get('t');
     this.instant = at !== null && /^\d+$/.test(at) ? Number(at) : undefined;
     if (Number.isFinite(from) && Number.isFinite(to) && to > from) this.show(from, to);
-    return this.row === row && row > 0;
+    if (!Number.isInteger(row) || row > rows || (row <= 0 && !step)) return false;
+    this.row = row;
+    this.step = step || 0;
+    this.field = parts.get('f') ?? undefined;
+    return true;
   }
 
   #writeHash(): void {
     const { from, to } = this.view;
-    const hash = `#e=${this.row}&v=${Math.round(from)}_${Math.round(to)}${this.instant === undefined ? '' : `&t=${this.instant}`}${this.isLinear ? '&l=1' : ''}${this.past ? '&c=1' : ''}${this.words === '' ? '' : `&q=${encodeURIComponent(this.words)}`}`;
-    if (hash !== location.hash) history.replaceState(null, '', hash);
+    const parts = {
+      e: String(this.row),
+      s: this.step,
+      f: this.field,
+      v: `${Math.round(from)}_${Math.round(to)}`,
+      t: this.instant?.toString(),
+      l: Number(this.isLinear),
+      c: Number(this.past),
+      q: this.words,
+      w: this.edits,
+    };
+    const given = Object.entries(parts).filter(([, value]) => value);
+    this.#writer.write(`#${given.map(([name, value]) => `${name}=${encodeURIComponent(value as string)}`).join('&')}`);
+  }
+}
+
+/** Returns an empty string for edits that are cut off or damaged. */
+function validEdits(text: string): string {
+  try {
+    const edits: unknown = JSON.parse(text);
+    return isRecord(edits) && (edits['faults'] === undefined || isRecord(edits['faults'])) ? text : '';
+  } catch {
+    return '';
   }
 }

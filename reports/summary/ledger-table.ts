@@ -34,6 +34,6 @@ export function ledgerTable({ ledger = [] }: RunSummary): SummaryTable {
   const notes = [...groupBy(losses, ({ text }) => text)].map(
     ([text, same]) => `${same.map(({ component }) => component).join(', ')}: ${text}`,
   );
-  const header = ['ledger', 'acknowledged', 'done once', ...Object.values(COLUMNS)];
+  const header = ['ledger', 'acknowledged to clients', 'done once', ...Object.values(COLUMNS)];
   return table(header, rows, [...notes, ...omitted(ledger.length - shown.length)]);
 }

@@ -8,7 +8,7 @@ import { wrap } from '../base/wrap.ts';
 import { number, percent } from './tables.ts';
 import { DEFAULT_WIDTH } from './widths.ts';
 
-const REMEDIES_HEADING = 'Changes under which the checks held';
+export const REMEDIES_HEADING = 'Changes under which the checks held';
 
 export const remedyOption = ({ param, value }: Remedy): string => `-p ${quoted(`${param}=${value}`)}`;
 

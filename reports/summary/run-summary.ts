@@ -7,6 +7,7 @@ import { componentRows, summariseComponents } from './components.ts';
 import { greatest, NodeMetrics } from './node-metrics.ts';
 import { resourceGroups, type ResourceOwner } from './resource-groups.ts';
 import { resourcesOf, sharesQueue, whileActive, withoutSpares, type LoadedRun } from './resources.ts';
+import { memoize } from '../../explain/base/memoize.ts';
 import { summariseServices } from './services.ts';
 import type { RunSummary } from './summary-data.ts';
 import { talliesOf } from './tallies.ts';
@@ -27,7 +28,9 @@ export function summariseRun(result: RunResult): RunSummary {
 }
 
 /** Returns the summary without the services. The simulator that reports embed needs only this part. */
-export function summariseLoad(result: RunResult): RunSummary {
+export const summariseLoad: (result: RunResult) => RunSummary = memoize(loadOf);
+
+function loadOf(result: RunResult): RunSummary {
   const end = result.engine.reached;
   // The latencies and errors of an exercise are generated, and say nothing about the class.
   if (result.exercise !== undefined)

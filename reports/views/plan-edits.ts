@@ -83,3 +83,46 @@ export function describeEdits(from: Plan, to: Plan, durations: readonly string[]
   const seed = from.seed === to.seed ? [] : [`seed ${shown(from.seed)} → ${shown(to.seed)}`];
   return [...faults, ...seed, ...params];
 }
+
+/** The differences of a plan from another, as the address of a report stores them. */
+export interface Edits {
+  readonly seed?: string;
+  readonly params?: Readonly<Record<string, unknown>>;
+  /** By the id of a fault: its changed fields, or null if it is disabled. */
+  readonly faults?: Readonly<Record<string, Readonly<Record<string, unknown>> | null>>;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function changedFields(from: Fields, to: Fields): Fields | undefined {
+  const changed = Object.entries(to).filter(([name, value]) => !sameValue(from[name], value));
+  return changed.length === 0 ? undefined : Object.fromEntries(changed);
+}
+
+export function editsBetween(from: Plan, to: Plan): Edits {
+  const params = changedFields(from.params, to.params);
+  const faults = faultsOf(from).flatMap((fault) => {
+    const now = faultsOf(to).find(({ id }) => id === fault.id);
+    const fields = now === undefined ? null : changedFields(fault, now);
+    return fields === undefined ? [] : [[fault.id, fields] as const];
+  });
+  return {
+    ...(to.seed !== from.seed && { seed: to.seed }),
+    ...(params && { params }),
+    ...(faults.length > 0 && { faults: Object.fromEntries(faults) }),
+  };
+}
+
+export const withEdits = (plan: Plan, { seed = plan.seed, params, faults = {} }: Edits): Plan => ({
+  ...plan,
+  seed,
+  params: { ...plan.params, ...params },
+  schedule: faultsOf(plan).flatMap((fault) => (faults[fault.id] === null ? [] : { ...fault, ...faults[fault.id] })),
+});
+
+/** Returns whether a run had the faults that its scenario lists. One that starts with a step has gained a time. */
+export function hasFaults(plan: Plan, own: readonly PlannedFault[]): boolean {
+  const agrees = (fault: PlannedFault): boolean =>
+    own.some((one) => Object.keys(one).every((name) => !(name in fault) || sameValue(one[name], fault[name])));
+  return faultsOf(plan).length === own.length && faultsOf(plan).every(agrees);
+}

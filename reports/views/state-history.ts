@@ -5,6 +5,7 @@
 import { countAtMost } from '../../sim/base/binary-search.ts';
 import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { isSameData } from '../../sim/base/values/same-data.ts';
+import { pathKey } from '../../sim/trace/state-changes.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
 
 /** The number of state-changing rows of one node between two checkpoints. */
@@ -136,7 +137,7 @@ function child(value: unknown, step: PathStep): unknown {
 
 /** Looks up a Map key by its string form, because a path may hold a numeric key as a string. */
 function keyed(map: ReadonlyMap<unknown, unknown>, step: PathStep): unknown {
-  for (const [key, value] of map) if (String(key) === String(step)) return value;
+  for (const [key, value] of map) if (String(pathKey(key)) === String(step)) return value;
   return undefined;
 }
 

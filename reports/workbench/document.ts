@@ -1,6 +1,6 @@
 /** The static HTML of the workbench, which its script fills in. */
 import { documentOf } from '../html/document.ts';
-import { bytesBlock, jsonBlock, utf8, type Compress } from '../html/packed-block.ts';
+import { jsonBlock, scriptBlock, type Compress } from '../html/packed-block.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { galleryOf, type GallerySection } from './gallery.ts';
 import type { ListedDocument } from './messages.ts';
@@ -45,7 +45,7 @@ export function workbenchPage(documents: readonly ListedDocument[], options: Wor
       ${gallery === undefined ? '' : galleryOf(gallery)}
       <div id="bench">${RESULTS} ${sideOf(picker)}</div>
     </main>
-    ${jsonBlock('documents', documents)} ${bytesBlock('engine', utf8(assets.engine), compress)}`;
+    ${jsonBlock('documents', documents)} ${scriptBlock('engine', assets.engine, compress)}`;
   return documentOf({ title: `${title} · Orrery`, body, assets, worker: true, compress });
 }
 
@@ -56,6 +56,8 @@ const headOf = (title: string, links: NonNullable<WorkbenchOptions['links']>): M
     <p id="verdict" role="status"></p>
     <nav>
       ${links.map(({ href, text }) => html`<a href="${href}">${text}</a>`)}
+      <button type="button" id="again" hidden>Run again</button>
+      <button type="button" id="edit">Edit</button>
       <button type="button" id="share">Copy link</button>
       <button type="button" id="save">Download</button>
     </nav>
@@ -94,6 +96,7 @@ const RESULTS = html`<div id="results">
         <option value="region" id="by-region">Regions</option>
       </select>
     </div>
+    <p id="refusal" class="bad" role="alert"></p>
     <div id="stage">
       <div id="map-content">
         <div id="map-figure"></div>
@@ -134,7 +137,12 @@ const sideOf = (picker: Markup): Markup =>
       </div>
     </section>
     <section id="design" aria-label="Design">
-      <div class="bar">${picker} <button type="button" id="undo">Undo</button></div>
+      <div class="bar">
+        ${picker}
+        <select id="version" aria-label="Version" hidden></select>
+        <button type="button" id="discard" hidden>Discard draft</button>
+        <button type="button" id="undo">Undo</button>
+      </div>
       <div id="editor"></div>
       <div id="said" role="status"></div>
     </section>

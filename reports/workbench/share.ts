@@ -31,7 +31,7 @@ async function through(
 }
 
 /** FNV-1a. Raw deflate has no checksum, so a changed character could otherwise produce a different design. */
-function checksumOf(fields: readonly string[]): number {
+export function checksumOf(fields: readonly string[]): number {
   const text = JSON.stringify(fields);
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);

@@ -197,6 +197,7 @@ export class Incarnation {
   private handlerOf(message: string, sender: Node): Handler {
     const listener = this.listener as Listener;
     const own = typeof listener === 'object' && !(message in Object.prototype) ? listener[message] : undefined;
+    this.node.world.guards.asyncObserver?.handles?.(this.node, own ?? listener);
     if (typeof own === 'function') return own.bind(listener);
     // As with an actor, a node that responds passes the health checks of the library's models.
     if (message === 'health' && sender.guard === undefined) return () => ({ ok: true });

@@ -35,7 +35,7 @@ export interface ExactlyOnceOptions {
   readonly f: string;
   /**
    * The title of the check.
-   * @defaultValue `'no operation takes effect twice'`
+   * @defaultValue `'each operation takes effect once'`
    */
   readonly name?: string;
 }
@@ -62,7 +62,7 @@ interface Fault {
  */
 export function exactlyOnce(options: ExactlyOnceOptions): Check {
   checkOptions(options, EXACTLY_ONCE_OPTIONS, 'exactlyOnce');
-  const { f, name = 'no operation takes effect twice' } = options;
+  const { f, name = 'each operation takes effect once' } = options;
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
     const effects = options.effects(view);

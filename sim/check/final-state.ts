@@ -63,6 +63,8 @@ function evaluate(name: string, predicate: Predicate, view: RunView): Outcome {
   try {
     const evidence = evidenceOf(name, predicate(view));
     if (evidence !== undefined) {
+      // Repeating a query could change a service.
+      if (own.length === 0) view.recordReads?.(name, predicate, true);
       const keysRead = [...new Set(own.flatMap(({ key }) => key ?? []))].slice(0, MAX_KEYS);
       const facts = { ...(keysRead.length > 0 && { keysRead }), ...evidence.facts };
       const witness = { ...evidence, facts, at: view.now, operations: [], isFinalState: true as const };

@@ -11,7 +11,7 @@ import { YAML_SPELLINGS } from './yaml-spellings.ts';
 /** These fields of a repro selected the behaviour and the random streams of the release that wrote it. */
 const OLD_FIELD = /^(behaviour|streams|legacy(Programs|Timing|Behaviour|Routes|Designs))$/;
 
-/** The releases up to 0.9 wrote the old names of bundled scenarios and of their checks. */
+/** The releases up to 0.9 wrote the old names of bundled scenarios and of checks. */
 const WROTE_OLD_NAMES = /^0\.\d\./;
 
 export const currentScenarioName = (name: string): string => SCENARIO_NAMES.get(name) ?? name;
@@ -20,16 +20,28 @@ export const currentScenarioName = (name: string): string => SCENARIO_NAMES.get(
 export const currentYamlNames = (isWritten: (spelling: string) => boolean): string[] =>
   YAML_SPELLINGS.flatMap(([old, name]) => (isWritten(old) ? name : []));
 
-/** Translates every `scenario` field and every check id in the stored data of a bundled scenario. */
-export function withBundledNames<T>(stored: T): T {
-  if (typeof stored === 'string') return (CHECK_IDS.get(stored) ?? stored) as T;
-  if (Array.isArray(stored)) return stored.map(withBundledNames) as T;
+/** Returns today's default title of a check of the library. */
+export const currentCheckTitle = (title: string): string =>
+  title === 'no operation takes effect twice' ? 'each operation takes effect once' : title;
+
+function withNames<T>(stored: T, rename: (text: string, key?: string) => string, field?: string): T {
+  if (typeof stored === 'string') return rename(stored, field) as T;
+  if (Array.isArray(stored)) return stored.map((item) => withNames(item, rename)) as T;
   if (!isRecord(stored)) return stored;
-  const entries = Object.entries(stored).map(([key, value]) => [
-    withBundledNames(key),
-    key === 'scenario' && typeof value === 'string' ? currentScenarioName(value) : withBundledNames(value),
-  ]);
+  const entries = Object.entries(stored).map(([key, value]) => [rename(key), withNames(value, rename, key)]);
   return Object.fromEntries(entries) as T;
+}
+
+/** Translates every `scenario` field and every check id in the stored data of a bundled scenario. */
+export const withBundledNames = <T>(stored: T): T =>
+  withNames(stored, (text, key) =>
+    key === 'scenario' ? currentScenarioName(text) : currentCheckTitle(CHECK_IDS.get(text) ?? text),
+  );
+
+/** Translates the names in a file that the release `version` wrote. */
+function withCurrentNames<T>(stored: T, version: unknown, isBundled: boolean): T {
+  if (!WROTE_OLD_NAMES.test(String(version))) return stored;
+  return isBundled ? withBundledNames(stored) : withNames(stored, currentCheckTitle);
 }
 
 /**
@@ -40,7 +52,7 @@ export function migrateRepro(stored: unknown, isOwn = false): unknown {
   if (!isRecord(stored)) return stored;
   const repro = Object.fromEntries(Object.entries(stored).filter(([field]) => !OLD_FIELD.test(field)));
   const isBundled = !isOwn && repro['file'] === undefined;
-  return isBundled && WROTE_OLD_NAMES.test(String(repro['engine'])) ? withBundledNames(repro) : repro;
+  return withCurrentNames(repro, repro['engine'], isBundled);
 }
 
 /** Every payload is copied, so the warning `shared-payload` says nothing about a scenario. */
@@ -55,8 +67,7 @@ function withoutSharedPayloads(file: unknown): unknown {
 /** The repros in a search file need `migrateRepro` too. */
 export function migrateSearchFile(file: unknown): unknown {
   const stored = withoutSharedPayloads(file);
-  const isBundled = isRecord(stored) && stored['file'] === undefined;
-  return isBundled && WROTE_OLD_NAMES.test(String(stored['version'])) ? withBundledNames(stored) : stored;
+  return isRecord(stored) ? withCurrentNames(stored, stored['version'], stored['file'] === undefined) : stored;
 }
 
 const PAGE_ERROR = /: an uncaught error$/;

@@ -17,8 +17,10 @@ export interface Step {
   readonly changes?: readonly string[];
   /** The payload of the step's message as JSON, if the text does not show all of it. */
   readonly payload?: string;
-  /** For a custom actor, the line of its handler: `store.ts:12`. */
+  /** For a custom node, the lines of its code, each caller before its callee: `store.ts:106 → 71`. */
   readonly source?: string;
+  /** The frames of that call stack which are in the user's files, the innermost first. */
+  readonly stack?: readonly StackFrame[];
   /** The lines around `source`. Only the step that decides the failure has them. */
   readonly excerpt?: readonly { readonly number: number; readonly text: string; readonly isMarked: boolean }[];
   /** Set on the point of no return: after this step, every sampled continuation of the run fails. */
@@ -43,14 +45,23 @@ export interface SourceFile {
   readonly text: string;
 }
 
-/** An index in `RunSources.files`, and a line number from 1. */
-export type SourcePlace = readonly [file: number, line: number];
+/** A frame of a call stack. */
+export interface StackFrame {
+  /** The end of the file's path. */
+  readonly file: string;
+  readonly line: number;
+  /** The name of the function, which is empty if it has none. */
+  readonly callee: string;
+  /** Set on the innermost frame outside the helpers that several steps share. */
+  readonly isDistinct?: true;
+}
 
 /** The code that the custom nodes of a run have executed, for its HTML report. */
 export interface RunSources {
   readonly files: readonly SourceFile[];
-  /** The line of an event or of the sending of a message, by trace row. */
-  readonly lines: Readonly<Record<number, SourcePlace>>;
-  /** The top-level fields of the state that an event has written, each with its line, by trace row. */
-  readonly writes: Readonly<Record<number, readonly (readonly [field: string, place: SourcePlace])[]>>;
+  readonly stacks: readonly (readonly StackFrame[])[];
+  /** The index of the stack of an event or of the sending of a message, by trace row. */
+  readonly lines: Readonly<Record<number, number>>;
+  /** The top-level fields of the state that an event has written, each with the index of its stack, by trace row. */
+  readonly writes: Readonly<Record<number, readonly (readonly [field: string, stack: number])[]>>;
 }

@@ -1,5 +1,7 @@
 /** The standard's `WebSocket`, without its opening handshake. Both ends use it. */
 import type { InContext } from '../async/async-context.ts';
+import { currentLoop } from '../async/current-loop.ts';
+import { builtIn } from '../async/host-process.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
 import { builtInTypeOf } from '../base/values/kinds.ts';
 import { s, type Micros } from '../base/time.ts';
@@ -118,8 +120,13 @@ export class SocketProtocol {
 }
 
 /** Dispatches an event with these fields. */
-export const fire = (target: EventTarget, type: string, fields: object = {}): void =>
-  void target.dispatchEvent(Object.assign(new Event(type), fields));
+export function fire(target: EventTarget, type: string, fields: object = {}): void {
+  const node = currentLoop()?.node;
+  const observer = node?.world.guards.asyncObserver;
+  if (node !== undefined && observer?.handles !== undefined)
+    for (const listener of builtIn('node:events').getEventListeners(target, type)) observer.handles(node, listener);
+  target.dispatchEvent(Object.assign(new Event(type), fields));
+}
 
 /** Returns the data of a binary message in the form that `binaryType` asks for. */
 export function binaryOf(bytes: Uint8Array, binaryType: string): unknown {

@@ -416,6 +416,14 @@ export class Context<S = unknown> {
   }
 
   /**
+   * Tells checks that this replica drops the part of its log that a new leader does not have.
+   * @internal
+   */
+  announceDiscard(): void {
+    for (const observer of this.#world.observers) observer.discarded?.(this.#node);
+  }
+
+  /**
    * Tells checks that a call to `callee` begins, and returns the listeners for its result, if any.
    * @internal
    */

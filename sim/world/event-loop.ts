@@ -64,6 +64,8 @@ export interface AsyncObserver {
   shown?(node: Node): void;
   /** Called before the code continues that has waited at `site`. */
   resumed?(node: Node, site: Error | undefined): void;
+  /** Called before the user's handler of a message or an event runs. */
+  handles?(node: Node, handler: object): void;
 }
 
 /** The key under which the actor of an async node has its `AsyncTraits`. */

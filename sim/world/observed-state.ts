@@ -35,7 +35,8 @@ export class ObservedState {
     if (this.snapshots.work <= ALLOWANCE.initial + ALLOWANCE.perStep * ++this.steps) return this.refresh();
     const { trace, queue } = this.node.world;
     trace?.trace.partlyHidden.add(this.node.id);
-    if (!this.hasSkipped) trace?.at('note', this.node, DELAYED, queue.currentCause);
+    // The user cannot change what a model shows.
+    if (!this.hasSkipped && !this.node.guard?.extendsModel) trace?.at('note', this.node, DELAYED, queue.currentCause);
     this.hasSkipped = true;
     return this.shown;
   }

@@ -10,6 +10,8 @@ export interface Observer {
   handled(node: Node): void;
   /** Called when any node has lost its memory, and possibly data on disk. */
   crashed?(node: Node, loss: CrashLoss): void;
+  /** @internal Called when a replica has dropped the part of its log that a new leader does not have. */
+  discarded?(node: Node): void;
   /** Called when a fault starts or ends. */
   disturbed?(): void;
 }

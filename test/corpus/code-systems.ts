@@ -8,7 +8,7 @@ export const CODE_SYSTEMS = [
   { file: 'async/election.ts', twin: { bug: true }, violates: 'one leader per term' },
   { file: 'async/health-monitor.ts', twin: { bug: true }, violates: 'the server is reported healthy' },
   { file: 'async/lease.ts', twin: { bug: true }, violates: 'linearizable register' },
-  { file: 'async/payments.ts', twin: { bug: true }, violates: 'no operation takes effect twice' },
+  { file: 'async/payments.ts', twin: { bug: true }, violates: 'each operation takes effect once' },
   { file: 'async/quorum-register.ts', twin: { bug: true }, violates: 'linearizable register' },
   { file: 'async/raft.ts', twin: { bug: true }, violates: 'committed entries agree' },
   { file: 'async/rate-limiter.ts', twin: { bug: true }, violates: 'the limit is respected' },

@@ -17,6 +17,10 @@ import type { Plan } from '../../views/plan.ts';
 import { withUnits } from '../../../explain/base/quantity.ts';
 import { pageTrace } from '../../packing/trace-columns.ts';
 import type { CheckOutcome, Outcome, DisplayData } from './messages.ts';
+import { readParams } from '../../../sim/run/params.ts';
+import { schedule, scheduleJson } from '../../../sim/faults/core/schedule.ts';
+import { withIdleWorld } from '../../../sim/run/world-of.ts';
+import type { PlannedFault } from '../../views/plan-edits.ts';
 import { orAborted } from '../../../sim/run/aborted-run.ts';
 
 type Evaluation = Pick<RunOptions, 'redraw' | 'owedFrom'>;
@@ -42,6 +46,16 @@ export const execute = (
       ...also,
     }),
   );
+
+/** Returns the faults that a scenario lists for these parameters, as JSON. */
+export function ownFaults(scenario: Scenario, given: Plan['params']): PlannedFault[] {
+  const params = readParams(scenario.params, given);
+  const duration = scenario.duration(params);
+  const faults = withIdleWorld(scenario.seed, (world) =>
+    scenario.faults({ ...(scenario.build({ world, params, duration }) as object), params, duration }),
+  );
+  return scheduleJson(schedule(faults)) as PlannedFault[];
+}
 
 /**
  * Runs a plan and returns the outcome for one check. An unmet `sometimes` check is not a failure, because a single run

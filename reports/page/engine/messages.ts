@@ -74,7 +74,7 @@ export interface StateField {
   /** It is empty if the state is not an object with fields. */
   readonly path: StatePath;
   readonly text: string;
-  /** The items of a short array or object, each with its index or key. */
+  /** The items of a short array, object or Map, each with its index or key. */
   readonly parts?: readonly (readonly [key: string | number, text: string])[];
   /** True if the node's model declares that the value is in µs. */
   readonly isTime: boolean;
@@ -100,6 +100,11 @@ export interface StateChange {
 export interface EngineProtocol {
   /** Returns the parameters of the scenario. */
   describe: { ask: { readonly scenario: string }; answer: { readonly params: readonly ParamForm[] } };
+  /** Returns the faults of a plan under other parameters. They follow the parameters if they are the scenario's own. */
+  schedule: {
+    ask: { readonly plan: Plan; readonly params: Plan['params'] };
+    answer: Pick<Plan, 'schedule'>;
+  };
   /** Runs and records a plan, and keeps the result for later requests. */
   run: {
     ask: {

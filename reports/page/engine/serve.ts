@@ -9,10 +9,10 @@ import {
   type Scenario,
   type TraceData,
 } from '../../../sim/index.ts';
-import { withFaultSwitched } from '../../views/plan-edits.ts';
+import { hasFaults, withFaultSwitched } from '../../views/plan-edits.ts';
 import { firstDifference } from '../../../explain/facts/first-difference.ts';
 import { StateHistory } from '../../views/state-history.ts';
-import { checkOutcome, execute, outcomeOf, displayDataOf } from './execution.ts';
+import { checkOutcome, execute, outcomeOf, ownFaults, displayDataOf } from './execution.ts';
 import { pastChanges, statesAt, trackOf } from './states-at.ts';
 import type { EngineResponse, EngineRequest, RequestName, Envelope, ParamForm, Reply, RunKind } from './messages.ts';
 
@@ -61,6 +61,8 @@ class RequestHandler {
     switch (ask.name) {
       case 'describe':
         return { params: this.forms(this.scenario(ask.scenario)) };
+      case 'schedule':
+        return this.schedule(ask);
       case 'run':
         return this.run(ask);
       case 'compare':
@@ -78,6 +80,12 @@ class RequestHandler {
       case 'track':
         return this.track(ask);
     }
+  }
+
+  private schedule({ plan, params }: EngineRequest<'schedule'>): EngineResponse<'schedule'> {
+    const scenario = this.scenario(plan.scenario);
+    const isOwn = hasFaults(plan, ownFaults(scenario, plan.params));
+    return { schedule: isOwn ? ownFaults(scenario, params) : plan.schedule };
   }
 
   private run({ which, plan, record, show, steps, leadingCheck }: EngineRequest<'run'>): EngineResponse<'run'> {

@@ -2,6 +2,7 @@
 import { causalPast, type CausalColumns } from '../../../explain/facts/causal-past.ts';
 import { NodeTerms } from '../../../explain/facts/node-terms.ts';
 import { canonicalJson } from '../../../sim/base/values/json.ts';
+import { pathKey } from '../../../sim/trace/state-changes.ts';
 import { abbreviate, isObjectLiteral } from '../../base/abbreviate.ts';
 import type { StateHistory, StateTrace } from '../../views/state-history.ts';
 import type { EngineRequest, EngineResponse, NodeState, PlainValue, StateChange, StateField } from './messages.ts';
@@ -143,11 +144,14 @@ function fieldsOf(state: unknown, earlier: unknown, beforeEvent: unknown, terms:
   });
 }
 
-/** Splits an array or an object whose text is not abbreviated, so that each item can lead to its own write. */
+/** Splits an array, an object or a Map whose text is not abbreviated, so that each item can lead to its own write. */
 function shortParts(value: unknown, text: string): StateField['parts'] {
-  if (value instanceof Map) return undefined;
   const items = [...partsOf(value)];
   if (items.length === 0 || items.length > LONGEST) return undefined;
+  if (value instanceof Map) {
+    const entries = items.map(([key, item]) => [pathKey(key), `${valueText(key)} => ${valueText(item)}`] as const);
+    return entries.join().length <= LONGEST ? entries : undefined;
+  }
   const isList = Array.isArray(value);
   const ordered = isList ? items : items.filter(([, item]) => item !== undefined).sort(([a], [b]) => (a < b ? -1 : 1));
   const parts = ordered.map(

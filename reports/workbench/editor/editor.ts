@@ -108,6 +108,10 @@ export class Editor {
     this.reveal(this.#view.state.doc.lineAt(from).number);
   }
 
+  focus(): void {
+    this.#view.focus();
+  }
+
   undo(): void {
     undo(this.#view);
   }

@@ -6,7 +6,7 @@ import type { Check, Verdict } from '../../../sim/index.ts';
 import { binAt, binEnd, peakOf, zeros, type TimeBins } from '../../base/time-bins.ts';
 import { formatValue } from '../../dashboard/axes.ts';
 import type { DashboardData } from '../../dashboard/dashboard-data.ts';
-import { slosOf } from '../../dashboard/slo-lines.ts';
+import { chartOfSlo, slosOf } from '../../dashboard/slo-lines.ts';
 import type { CheckChart, PlottedChart } from '../messages.ts';
 
 /** Returns the same check, with a plot in its verdict if it has one. */
@@ -68,7 +68,7 @@ function metricChart(verdict: Verdict, { clients, components }: DashboardData): 
     const { requests } = [...clients, ...components].find(({ name }) => name === slo.scope) ?? clients[0] ?? {};
     // Failed requests count as late, so a latency SLO can be missed without a slow response.
     const isFailing = peakOf(requests?.errorRate) > 0 && peakOf(requests?.latency?.p99) <= slo.line.value;
-    return { title: slo.line.chart === 'errors' || isFailing ? 'Error rate' : 'Latency', subject: slo.scope };
+    return { ...chartOfSlo(slo), ...(isFailing && { title: 'Error rate' }) };
   }
   const title = METRIC_CHARTS.find(([pattern]) => pattern.test(metric))?.[1];
   const subject = [/^(.+)\//.exec(metric)?.[1], worst?.scope, verdict.scope].find((name) => names.has(name ?? ''));

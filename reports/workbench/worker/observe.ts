@@ -4,7 +4,15 @@ import { failingClasses } from '../../map/failing-classes.ts';
 import { codedWarnings } from '../../model/run-outline.ts';
 import { warningText } from '../../model/warning-sections.ts';
 import { ledgerTable } from '../../summary/ledger-table.ts';
-import { clientTable, imbalanceNotes, stalenessNote } from '../../summary/tables.ts';
+import {
+  clientTable,
+  componentTable,
+  formatBottleneck,
+  imbalanceNotes,
+  stalenessNote,
+  type SummaryTable,
+} from '../../summary/tables.ts';
+import type { RunSummary } from '../../summary/summary-data.ts';
 import { summariseLoad } from '../../summary/run-summary.ts';
 import { violationTime } from '../../../explain/facts/violation-time.ts';
 import { totalsPerBin } from '../../base/time-bins.ts';
@@ -55,10 +63,13 @@ export function outcomeOf(scenario: Scenario, { title, params }: Choice, report:
     warnings: codedWarnings(runWarnings(result)).map(warningText),
     staleReads: (result.staleness ?? []).filter(({ unit }) => unit === 'reads').map(stalenessNote),
     imbalances: summary.components.flatMap((one) => imbalanceNotes(one).map((text) => ({ component: one.name, text }))),
-    tables: [clientTable(summary), ledgerTable(summary)],
+    tables: [clientTable(summary), withBottleneck(componentTable(summary), summary), ledgerTable(summary)],
     isExpected: result.expectation.met,
   };
 }
+
+const withBottleneck = (table: SummaryTable, { bottleneck }: RunSummary): SummaryTable =>
+  bottleneck ? { ...table, notes: [...table.notes, `Bottleneck: ${formatBottleneck(bottleneck)}`] } : table;
 
 const checksOf = (result: RunResult, dashboard: DashboardData | undefined): readonly CheckResult[] =>
   result.verdicts

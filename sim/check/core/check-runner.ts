@@ -201,9 +201,9 @@ class WorldView implements RunView {
     (this.node(ref).messageObservers ??= []).push(inCheck(this.beginning, observer));
   }
 
-  recordReads(check: string, predicate: (view: RunView) => unknown): void {
+  recordReads(check: string, predicate: (view: RunView) => unknown, isAtEnd = false): void {
     const { trace, queue } = this.world;
-    trace?.trace.checkReads.push({ check, row: queue.currentCause, reads: stateReads(this, predicate) });
+    trace?.trace.checkReads.push({ check, row: isAtEnd ? 0 : queue.currentCause, reads: stateReads(this, predicate) });
   }
 
   node(ref: NodeRef | string): Node {

@@ -118,7 +118,7 @@ export interface RunView {
    * Tells a recorded run which state the check's violated predicate reads, so that its report can start there.
    * @internal
    */
-  recordReads?(check: string, predicate: (view: RunView) => unknown): void;
+  recordReads?(check: string, predicate: (view: RunView) => unknown, isAtEnd?: boolean): void;
   /**
    * Returns the node with this name.
    * @throws SimulationError if there is no such node.

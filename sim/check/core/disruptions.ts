@@ -7,7 +7,8 @@ import type { CrashLoss, Observer } from '../../world/observer.ts';
 
 export type Disruption = { readonly at: Micros; readonly node: string } & (
   | ({ readonly kind: 'crash' } & CrashLoss)
-  | { readonly kind: 'failover'; readonly was: string; readonly became: string }
+  /** `discardedAt` is the time at which a model then drops its unreplicated data. */
+  | { readonly kind: 'failover'; readonly was: string; readonly became: string; discardedAt?: Micros }
   /** A node of a model starts to lead a group that has one leader. */
   | { readonly kind: 'takeover'; readonly became: string; readonly rivals: readonly string[] }
 );
@@ -45,6 +46,11 @@ export class DisruptionRecorder implements Observer {
 
   crashed(node: Node, loss: CrashLoss): void {
     this.all.push({ kind: 'crash', at: this.world.now, node: node.id, ...loss });
+  }
+
+  discarded({ id }: Node): void {
+    const last = this.all.findLast(({ node, kind }) => node === id && kind !== 'crash');
+    if (last?.kind === 'failover') last.discardedAt ??= this.world.now;
   }
 
   private rankOf(phase: string): PhaseRank {

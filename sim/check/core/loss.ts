@@ -59,6 +59,8 @@ export type LossCause = {
       /** The node's phase before the failover. `became` is its phase afterwards. */
       readonly was: string;
       readonly became: string;
+      /** @internal Set if the event is the one in which the node drops the data, and not its loss of leadership. */
+      readonly isDiscard?: true;
     }
 );
 
@@ -111,8 +113,9 @@ function causeOf(
     (fault) =>
       fault.effects > 0 && fault.nodes.includes(where) && fault.at <= at && (fault.until ?? NEVER) >= completedAt,
   );
-  const { was, became } = found;
-  return { kind: 'failover', at, node: where, faults: inForce.map(({ id }) => id), was, became };
+  const { was, became, discardedAt } = found;
+  const cause = { kind: 'failover', at, node: where, faults: inForce.map(({ id }) => id), was, became } as const;
+  return discardedAt === undefined ? cause : { ...cause, at: discardedAt, isDiscard: true };
 }
 
 /**

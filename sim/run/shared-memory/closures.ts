@@ -1,10 +1,11 @@
 /**
- * Reads and writes what the language hides: the variables of closures, and the uses of private fields. It uses V8's inspector on the same thread,
- * which responds synchronously.
+ * Reads and writes what the language hides: the variables of closures, the uses of private fields, and the places at which
+ * functions return. It uses V8's inspector on the same thread, which responds synchronously.
  *
  * The inspector can read a closure, but not change it. So a function gets a breakpoint, whose condition V8 evaluates in the
  * function's scope at its next call. The condition hands over an accessor, and is false, so the code never pauses.
  */
+import { countAtMost } from '../../base/binary-search.ts';
 import { valueAt } from '../../base/collections.ts';
 import { authorOf, type Author } from '../../base/source-line.ts';
 import { stackHere } from '../../world/host/simulated-host.ts';
@@ -57,8 +58,8 @@ export interface PrivateUse {
   readonly isAssigned: boolean;
 }
 
-/** Matches the use of a private field, and the operator if that assigns it. */
-const PRIVATE_USE = /this\.#([\p{ID_Continue}$]+)(\s*(?:\+\+|--|[-+*/%&|?]*=(?!=)))?/gu;
+/** Matches the use of a private field, and the operator if that assigns it. The call of a private method is none. */
+const PRIVATE_USE = /this\.#([\p{ID_Continue}$]+)(?![\p{ID_Continue}$(])(\s*(?:\+\+|--|[-+*/%&|?]*=(?!=)))?/gu;
 
 /** The inspector's scripts find the exchange on `process`, and conditions on `Symbol`, because Jest gives a test its own `process`. */
 const KEY = 'orrery.closures';
@@ -76,6 +77,8 @@ export class Closures {
   private isDebugging = false;
   private readonly exchange = { value: undefined as unknown, receivers: [] as object[] };
   private readonly own = stackHere();
+  /** The locations of the functions whose returns have breakpoints. */
+  private readonly returning = new Set<string>();
 
   /** Returns undefined in a browser, under a debugger, and where Node forbids the inspector. */
   static open(): Closures | undefined {
@@ -169,23 +172,46 @@ export class Closures {
     return () => void (breakpoint && this.post('Debugger.removeBreakpoint', breakpoint));
   }
 
-  /** Calls `receive` just before each statement of a method that uses `this.#name`, until `close`. */
-  atPrivateUses(method: object, receive: (use: PrivateUse) => void): void {
-    const start = this.hiddenOf(method).internalProperties?.find(({ name }) => name === '[[FunctionLocation]]')?.value;
-    if (start === undefined) return;
-    const { scriptId, lineNumber, columnNumber = 0 } = start.value as Location;
-    const whole = Function.prototype.toString.call(method);
-    // The location of a method is that of its parameters.
-    const source = whole.slice(whole.indexOf('('));
-    for (const { index, 1: name, 2: assignment } of source.matchAll(PRIVATE_USE)) {
-      const lines = source.slice(0, index).split('\n');
-      const column = (lines.at(-1) as string).length + (lines.length === 1 ? columnNumber : 0);
+  private locationOf(callee: object): Location | undefined {
+    const slot = this.hiddenOf(callee).internalProperties?.find(({ name }) => name === '[[FunctionLocation]]');
+    return slot?.value?.value as Location | undefined;
+  }
+
+  /** Calls `receive` just before each statement of a class that uses `this.#name`, until `close`. */
+  atPrivateUses(type: object, receive: (use: PrivateUse) => void): void {
+    const start = this.locationOf(type);
+    const text = Function.prototype.toString.call(type);
+    if (start === undefined || !text.includes('this.#')) return;
+    const receiver = this.expressionOf(receive);
+    const { scriptId } = start;
+    const script = this.post<{ scriptSource: string }>('Debugger.getScriptSource', { scriptId })?.scriptSource ?? '';
+    const lineStarts = [0, ...Array.from(script.matchAll(/\n/g), ({ index }) => index + 1)];
+    // The location of a class is that of its constructor, and private methods have no function object.
+    const offset = script.lastIndexOf(text, (lineStarts[start.lineNumber] ?? 0) + (start.columnNumber ?? 0));
+    if (offset < 0) return;
+    for (const { index, 1: name, 2: assignment } of text.matchAll(PRIVATE_USE)) {
+      const lineNumber = countAtMost(lineStarts, offset + index) - 1;
+      const columnNumber = offset + index - (lineStarts[lineNumber] as number);
       const use = `{ owner: this, name: '${name}', value: this.#${name}, isAssigned: ${assignment !== undefined} }`;
       this.post('Debugger.setBreakpoint', {
-        location: { scriptId, lineNumber: lineNumber + lines.length - 1, columnNumber: column },
-        condition: `${this.expressionOf(receive)}(${use}), false`,
+        location: { scriptId, lineNumber, columnNumber },
+        condition: `${receiver}(${use}), false`,
       });
     }
+  }
+
+  /** Calls `receive` just before a function with this source returns, until `close`. */
+  atReturns(callee: object, receive: () => void): void {
+    const start = this.locationOf(callee);
+    if (start === undefined || this.returning.size === this.returning.add(JSON.stringify(start)).size) return;
+    const condition = `${this.expressionOf(receive)}(), false`;
+    if (authorOf(this.fileOf(start), this.own) !== 'user') return;
+    const found = this.post<{ locations: (Location & { type?: string })[] }>('Debugger.getPossibleBreakpoints', {
+      start,
+      restrictToFunction: true,
+    });
+    for (const { type, ...location } of found?.locations ?? [])
+      if (type === 'return') this.post('Debugger.setBreakpoint', { location, condition });
   }
 
   /** Returns the code by which the condition of a breakpoint reaches a function. */
