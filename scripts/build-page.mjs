@@ -43,6 +43,9 @@ const NODE_ONLY = {
 /** A design has no programs, so its search never runs a drill. */
 const PROGRAMS_ONLY = { 'drill-pilot.ts': 'DrillPilot' };
 
+/** A report replays its run with a full recording. */
+const LIGHT_RECORDING_ONLY = { 'write-tracker.ts': 'WriteTracker, untracked = (value) => value' };
+
 /**
  * Leaves the exports of these modules undefined.
  * @param {string} folder
@@ -85,7 +88,7 @@ async function engineWith(modules, names) {
     write: false,
     // immer reads NODE_ENV. Nothing else uses a Node global.
     define: { 'process.env.NODE_ENV': '"production"' },
-    plugins: [native, withoutInterruption],
+    plugins: [native, withoutInterruption, without('world', LIGHT_RECORDING_ONLY)],
   });
   const [output] = Object.values(metafile.outputs);
   const used = Object.entries(output?.inputs ?? {})

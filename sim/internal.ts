@@ -50,3 +50,4 @@ export { World } from './world/world.ts';
 export { transactionSteps } from './history/operation.ts';
 export type { Change, ChangeResult, Price, Remedies, Remedy, RequestOutcome } from './experiment/remedies.ts';
 export type { Origins, Tier } from './faults/nemesis/dependencies.ts';
+export { withIdleWorld } from './run/world-of.ts';

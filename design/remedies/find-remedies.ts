@@ -226,9 +226,11 @@ class RemedySearch {
     if (rival === undefined || byRank(fragile, rival) < 0) this.#fragile.set(idea, fragile);
   }
 
-  #priceOf({ completed, errorRate, p99Us, work }: TrialMetrics, change?: Change): Price {
+  #priceOf({ completed, errorRate: ofEnded, endedShare, p99Us, work }: TrialMetrics, change?: Change): Price {
     const machines = machinesOf(this.#design, change ? this.#with(this.#base, change).params : this.#base.params);
     const instances = sum(machines.map(({ nodes }) => nodes.length));
+    // As in the summary of a run, it is a share of all requests.
+    const errorRate = ofEnded * endedShare;
     return { completed, errorRate, p99Us, workDone: work.done, instances, cost: sum(machines.map(({ cost }) => cost)) };
   }
 

@@ -2,8 +2,15 @@
 import { groupBy, sum } from '../../sim/base/collections.ts';
 import { ruleOf } from '../../sim/base/diagnostics/diagnostic.ts';
 import { isAboutWork } from '../../sim/base/diagnostics/warning.ts';
-import { Histogram } from '../../sim/metrics/histogram.ts';
-import { clientNodeOf, ConfigError, latencyStart, run, SimulationError, userRequests } from '../../sim/internal.ts';
+import {
+  clientNodeOf,
+  ConfigError,
+  Histogram,
+  latencyStart,
+  run,
+  SimulationError,
+  userRequests,
+} from '../../sim/internal.ts';
 import type { Fault, Operation, RequestOutcome, RunResult, Scenario, Verdict } from '../../sim/internal.ts';
 import type { Values } from '../core/design.ts';
 
@@ -18,6 +25,8 @@ export interface Trial {
 
 export interface TrialMetrics extends RequestOutcome {
   readonly digest: string;
+  /** The share of the requests that had ended when the run did. `errorRate` is that of these. */
+  readonly endedShare: number;
   readonly events: number;
   readonly verdicts: readonly Pick<Verdict, 'check' | 'kind' | 'type' | 'status'>[];
   /** The nodes and components that the violations, the faults and the queues point to. */
@@ -90,6 +99,7 @@ function metricsOf(result: RunResult): TrialMetrics {
   const served = metrics.counters.filter(({ name }) => ['served', 'offered', 'done'].includes(name));
   return {
     ...outcomeOf(requests),
+    endedShare: requests.filter(({ outcome }) => outcome !== 'pending').length / Math.max(1, requests.length),
     digest,
     events: engine.events,
     verdicts: result.verdicts.map(({ check, kind, type, status }) => ({ check, kind, status, ...(type && { type }) })),

@@ -9,7 +9,7 @@ export interface Stack {
 }
 
 /** Matches a method. The body of an async method that TypeScript has down-levelled is `Class.<anonymous>`. */
-const METHOD = /^(?!Object\.)[\w$]+\.(?:[\w$#]+|<anonymous>)$|^#|^new /;
+const METHOD = /^(?!(?:Object|Timeout)\.)[\w$]+\.(?:[\w$#]+|<anonymous>)$|^#|^new /;
 const MAX_CITED = 3;
 
 export const keyOf = ({ path, file, line }: Frame): string => `${path ?? file}:${line}`;

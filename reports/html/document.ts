@@ -31,7 +31,7 @@ export function documentOf({
   if (packStyle && script !== undefined && loader !== undefined && compress !== undefined) {
     const packed = scriptBlock('page-script', script, compress).text;
     const policy = contentSecurityPolicy([loader, script], [FALLBACK_STYLE, style], { worker });
-    const packedStyle = bytesBlock('page-style', utf8(style), compress).text;
+    const packedStyle = scriptBlock('page-style', style, compress).text;
     return frame({ title, policy, style: FALLBACK_STYLE, body: body.text + packedStyle, packed, script: loader });
   }
   return frame({ title, style, body: body.text, ...ownScripts(script, style, loader, worker, compress) });

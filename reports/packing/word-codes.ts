@@ -1,12 +1,15 @@
 /**
  * Replaces the frequent words of a long script with codes of one or two bytes. Gzip looks back only 32 kB, so it stores a
- * name many times. With this dictionary, its output is about 4% smaller.
+ * name many times. With this dictionary, its output is about 5% smaller.
  *
- * The format is the words with spaces between them, a line feed, and the text. Bytes below 128 stand for themselves.
+ * The format is the words with tabs between them, a line feed, and the text. Bytes below 128 stand for themselves.
  */
 
+/** The tokens of minified code that are too short for gzip's own references to pay. */
+const TOKEN = /[=!]==(?:void 0)?|void 0|this\.#?|\)?=>|\.\.\.|\$\{|\?[?.]|&&|\|\||\)[{),;]|\}\)|\([{)]|;?if\(/;
 /** Other characters than ASCII are always in the dictionary, because their bytes are the codes. */
-const WORD = /[A-Za-z][a-z]{2,}|\P{ASCII}/gu;
+const NAME = /(?:return|function|let|new) |[A-Za-z][a-z]{2,}|\P{ASCII}/u;
+const WORD = new RegExp(`${TOKEN.source}|${NAME.source}`, 'gu');
 const MIN_USES = 6;
 /** The number of one-byte codes. */
 const SHORT = 112;
@@ -25,7 +28,7 @@ export function encodeWords(text: string): Uint8Array | undefined {
   const words = [...ranked.slice(0, SHORT), ...ranked.slice(SHORT).sort()];
   const codes = new Map(words.map((word, i) => [word, codeOf(i)]));
   const coded = text.replace(WORD, (word) => codes.get(word) ?? word);
-  const head = new TextEncoder().encode(`${words.join(' ')}\n`);
+  const head = new TextEncoder().encode(`${words.join('\t')}\n`);
   return new Uint8Array(head.length + coded.length).map((_, i) => head[i] ?? coded.charCodeAt(i - head.length));
 }
 
@@ -36,7 +39,7 @@ const codeOf = (i: number): string =>
 
 export function decodeWords(bytes: Uint8Array): string {
   const end = bytes.indexOf(10);
-  const words = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes.subarray(0, end)).split(' ');
+  const words = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes.subarray(0, end)).split('\t');
   let text = '';
   for (let i = end + 1; i < bytes.length; i++) {
     const code = (bytes[i] as number) - 128;

@@ -51,8 +51,12 @@ async function start(): Promise<void> {
       store.instant = page.map?.opening;
     }
     if (store.edits !== '') document.body.dataset['run'] = 'outdated';
-    addEventListener('hashchange', () => {
-      open(location.hash);
+    addEventListener('hashchange', ({ newURL }) => {
+      const address = new URL(newURL).hash;
+      if (!open(address) && address === '') {
+        store.start(stage.page);
+        store.show(...page.opening);
+      }
       store.changed();
     });
     wireControls(panes);

@@ -253,7 +253,7 @@ export class StatePane {
       list.append(entry(makeElement('dt', '', printable(key)), [link, risk && ` (${risk})`], ''));
     }
     const more = stored.length > MAX_STORED ? `, ${MAX_STORED} of ${stored.length} keys` : '';
-    return [makeElement('p', 'quiet', `last writes to storage${more}`), list];
+    return [makeElement('p', 'quiet storage-title', `last writes to storage${more}:`), list];
   }
 
   /** Renders a field's name. For a primitive field, it is a button that charts the value over time. */

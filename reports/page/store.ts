@@ -15,6 +15,17 @@ export interface View {
 /** The minimum width of the time window, in µs. */
 const NARROWEST = 20;
 
+/** Returns the step whose code the terminal shows, or else the violation, the last change of role or the first step. */
+export function openingStep({ steps }: PageData): PageData['steps'][number] | undefined {
+  const shown = steps.filter(({ row }) => row > 0);
+  return (
+    shown.find(({ excerpt }) => excerpt !== undefined) ??
+    shown.find(({ kind }) => kind === 'violation') ??
+    shown.findLast(({ kind }) => kind === 'phase') ??
+    shown[0]
+  );
+}
+
 export class Store {
   /** The selected row, or 0 for none. */
   row = 0;
@@ -68,14 +79,9 @@ export class Store {
     this.#listeners.push(listener);
   }
 
-  /** Selects the step whose code the terminal shows, or else the violation, the last change of role or the first step. */
-  start({ steps, focus }: PageData, row = focus): void {
-    const shown = steps.filter((step) => step.row > 0);
-    const step =
-      shown.find(({ excerpt }) => excerpt !== undefined) ??
-      shown.find(({ kind }) => kind === 'violation') ??
-      shown.findLast(({ kind }) => kind === 'phase') ??
-      shown[0];
+  /** Selects what a run opens on, or else `row`. */
+  start(page: PageData, row = page.focus): void {
+    const step = openingStep(page);
     this.row = row ?? step?.row ?? 0;
     this.step = row === undefined ? (step?.number ?? 0) : 0;
   }
@@ -174,7 +180,7 @@ export class Store {
   open(hash: string): void {
     const parts = new URLSearchParams(hash.slice(1));
     // An anchor of the page selects nothing.
-    if (!hash.includes('=')) return;
+    if (hash !== '' && !hash.includes('=')) return;
     this.#opened = parts;
     this.past = parts.get('c') === '1';
     this.isLinear = parts.get('l') === '1';

@@ -150,8 +150,8 @@ export class WhatIf {
       const key = this.#key;
       await this.#try(key).catch(({ message }: Error) => {
         if (key === this.#key) this.#attempt ??= { error: message };
+        this.#draw();
       });
-      this.#draw();
     }
     this.#isRunning = false;
   }
@@ -174,6 +174,7 @@ export class WhatIf {
     const diverged = divergence?.second;
     const inView = diverged !== undefined && diverged.at >= from && diverged.at <= to;
     this.#stage('changed', changed.shown as DisplayData, inView ? diverged.row : undefined);
+    this.#draw();
   }
 
   /** Displays a run without moving the time window, so that the user can see what changed there. */

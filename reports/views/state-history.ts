@@ -5,7 +5,7 @@
 import { countAtMost } from '../../sim/base/binary-search.ts';
 import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { isSameData } from '../../sim/base/values/same-data.ts';
-import { pathKey } from '../../sim/trace/state-changes.ts';
+import { pathKey } from '../../sim/base/values/path-key.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
 
 /** The number of state-changing rows of one node between two checkpoints. */

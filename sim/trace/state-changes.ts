@@ -1,6 +1,7 @@
 /** Compares two versions of a part of a node's state, and lists the smallest parts that differ. */
 import { copyOf } from '../base/values/copy-of.ts';
 import { isObject } from '../base/objects.ts';
+import { pathKey } from '../base/values/path-key.ts';
 import { isPlainRecord } from '../base/values/kinds.ts';
 
 export type StatePath = readonly (string | number)[];
@@ -27,9 +28,6 @@ const outlineOf = (list: readonly unknown[]): ListOutline =>
   list.length <= SHORT.items && list.every((item) => !isObject(item) || isFlat(Object.values(item)))
     ? copyOf(list)
     : list.length;
-
-export const pathKey = (key: unknown): string | number =>
-  typeof key === 'number' || typeof key === 'string' ? key : JSON.stringify(copyOf(key));
 
 /** Appends the changes from `before` to `after`. Their values are copies, so they do not follow later changes. */
 export function addChanges(changes: StateChange[], path: StatePath, before: unknown, after: unknown): void {

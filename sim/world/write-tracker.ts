@@ -2,7 +2,8 @@
  * Finds the state changes of a step while the step changes the state in place, through proxies that last as long as
  * their objects. Unlike immer, it copies no containers and keeps no history, so a run takes a fraction of the time.
  */
-import { addChanges, gained, isData, lost, pathKey, type StateChange, type StatePath } from '../trace/state-changes.ts';
+import { pathKey } from '../base/values/path-key.ts';
+import { addChanges, gained, isData, lost, type StateChange, type StatePath } from '../trace/state-changes.ts';
 
 /** The key under which a proxy returns its tracked object. */
 const TRACKED = Symbol('tracked');

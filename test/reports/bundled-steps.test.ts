@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { pageData } from '../../reports/html/page-data.ts';
-import { failureRow } from '../../reports/page/controls.ts';
+import { openingStep } from '../../reports/page/store.ts';
 import { stepsOf } from '../../explain/trace/steps.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { run } from '../../sim/index.ts';
@@ -41,7 +41,7 @@ oneIn(
   expect(violation.row).toBeGreaterThan(0);
 
   const page = pageData(result);
-  expect(failureRow(page)).toBe(violation.row);
+  expect(page.focus ?? openingStep(page).row).toBe(violation.row);
   expect(page.failedAt).toBe(violation.at);
   expect(trace.at[violation.row - 1]).toBeGreaterThanOrEqual(page.opening[0]);
   expect(trace.at[violation.row - 1]).toBeLessThanOrEqual(page.opening[1]);

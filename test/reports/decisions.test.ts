@@ -235,7 +235,7 @@ describe('the reference model of Zab @slow', () => {
     const { out } = await attempt(['run', `${PROTOCOLS}/zab.ts`, '--faults', `${PROTOCOLS}/zab-faults.json`, '--json']);
     const { steps } = JSON.parse(out.join('\n')).runs[0].result;
     expect(steps.find(({ node, changes }) => node === 's2' && changes?.includes('current: 1 → 5')).source).toBe(
-      'zab.ts:91',
+      'zab.ts:91 → 31',
     );
     expect(linesOf(steps)).toContainEqual(expect.stringMatching(/^from s2: \{current: 5.*\(chosen\)$/));
   });

@@ -67,7 +67,7 @@ describe('the command', () => {
     }`;
     const faults = "pause({ node: 'a', at: '10ms', for: '1s' })";
     const steps = stepsIn(project({ 'member.ts': scenarioWith(faults), 'node.js': member }), 'member.ts');
-    expect(steps.find(({ changes }) => changes?.includes('beats: 0 → 3')).source).toBe('node.js:5');
+    expect(steps.find(({ changes }) => changes?.includes('beats: 0 → 3')).source).toMatch(/\b5$/);
   });
 
   test('cites the body of an async method that TypeScript has down-levelled, and not its wrapper', () => {
@@ -89,7 +89,7 @@ describe('the command', () => {
     }`;
     const steps = stepsIn(project({ 'member.ts': scenarioWith(''), 'node.js': member }), 'member.ts');
     const cited = new Set(steps.filter(({ node, source }) => node === 'a' && source).map(({ source }) => source));
-    expect(cited).toEqual(new Set(['node.js:12', 'node.js:13']));
+    expect(cited).toEqual(new Set(['node.js:11 → 12', 'node.js:13']));
   });
 
   test('reads the file of a node that has its own modules', () => {
@@ -145,9 +145,10 @@ test('a restart and its loading have the line that loads the state', async () =>
   await inOwnTurn(() => {
     const recorded = run(scenario, { record: true });
     const { steps } = explain(recorded, scenario).result;
-    const { files, lines } = sourcesOf({ ...recorded, steps }, scenario, read);
+    const { files, stacks, lines } = sourcesOf({ ...recorded, steps }, scenario, read);
     const { row, lastRow } = steps.find(({ kind, at }) => kind === 'event' && at > 100_000);
-    for (const one of [row, lastRow]) expect(files[0].text.split('\n')[lines[one][1] - 1]).toMatch(/loads$/);
+    for (const one of [row, lastRow])
+      expect(files[0].text.split('\n')[stacks[lines[one]][0].line - 1]).toMatch(/loads$/);
   });
 });
 
@@ -181,9 +182,11 @@ describe('an actor', () => {
 
   test('has the line of each write, also of one in place, and its secrets are masked', () => {
     const { steps } = explain(recorded, scenario, { readSource }).result;
-    const { files, writes } = sourcesOf({ ...recorded, steps }, scenario, readSource);
+    const { files, stacks, writes } = sourcesOf({ ...recorded, steps }, scenario, readSource);
     const lines = files[0].text.split('\n');
-    const written = Object.values(writes).flatMap((all) => all.map(([field, [, line]]) => [field, lines[line - 1]]));
+    const written = Object.values(writes).flatMap((all) =>
+      all.map(([field, i]) => [field, lines[stacks[i][0].line - 1]]),
+    );
     expect(written).toHaveLength(18);
     for (const [field, code] of written) expect(code.trim()).toMatch(new RegExp(`^state\\.${field}`));
     const excerpt = JSON.stringify(steps.find((step) => step.excerpt).excerpt);

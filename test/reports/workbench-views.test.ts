@@ -131,7 +131,7 @@ components:
 faults: [{ crash: db, at: 2s, for: 1s }]
 checks: { availability: 90% }`);
   expect(outcome.promises).toMatchObject([{ status: 'held' }, { status: 'violated', type: 'lost-work' }]);
-  expect(outcome.tables[1].header).toContain('lost');
+  expect(outcome.tables.at(-1).header).toContain('lost');
   expect(verdictTone(outcome)).toBe('bad');
   const columns = frameOf(outcome.map, 1_200).boxes.map(({ x }) => x);
   expect(new Set(columns).size).toBe(4);

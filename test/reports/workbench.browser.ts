@@ -11,6 +11,7 @@ import { describeInBrowser } from '../support/browser.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { visit } from './recorded-page.ts';
 import { accessibilityViolations } from './accessibility.ts';
+import { said, textOf, write } from './workbench-page.ts';
 import { largeDesign } from './large-design.ts';
 
 const EXAMPLES = 'examples/designs';
@@ -22,29 +23,11 @@ const digestOf = (file: string): string => {
   return run(scenario, { seed: scenario.seed }).digest;
 };
 
-const said = (page: Page, text: string | RegExp): Promise<void> => page.locator('#said', { hasText: text }).waitFor();
-
 const scrub = (page: Page, seconds: number): Promise<void> =>
   page.locator('#at').evaluate((slider, at) => {
     (slider as HTMLInputElement).value = String(at * 1e6);
     slider.dispatchEvent(new Event('input'));
   }, seconds);
-
-/** CodeMirror renders only the lines near its viewport, so the text is read from the downloaded file. */
-async function textOf(page: Page): Promise<string> {
-  const [download] = await Promise.all([page.waitForEvent('download'), page.locator('#save').click()]);
-  return readFileSync(await download.path(), 'utf8');
-}
-
-async function write(page: Page, text: string): Promise<void> {
-  await page.getByRole('textbox').focus();
-  await page.keyboard.press('ControlOrMeta+a');
-  await page.getByRole('textbox').evaluate((editor, pasted) => {
-    const clipboardData = new DataTransfer();
-    clipboardData.setData('text/plain', pasted);
-    editor.dispatchEvent(new ClipboardEvent('paste', { clipboardData, cancelable: true }));
-  }, text);
-}
 
 describeInBrowser('the workbench', (browser) => {
   const folder = temporaryFolder('workbench');
@@ -278,7 +261,7 @@ expect: { violated: [reads] }`;
     const path = join(folder, 'broken.html');
     writeFileSync(path, renderWorkbench([{ file: 'a.yaml', name: 'a', text: 'question: What?\n' }]));
     const { page, complaints, close } = await visit(browser(), pathToFileURL(path).href);
-    expect(await page.locator('#fare').innerText()).toContain('cannot run yet');
+    expect(await page.locator('#headline').innerText()).toContain('errors');
     await write(page, readFileSync(join(EXAMPLES, 'retries.yaml'), 'utf8'));
     await page.locator('#struck', { hasText: 'stock' }).waitFor();
     await page.getByText('Show as a table').click();
@@ -431,7 +414,6 @@ faults: [{ crash: bank, at: 3s, for: 3s }]`;
     const text = (await textOf(page)).replace('A stock', '<img src=x onerror=alert(1)> A stock');
     await write(page, text);
     await page.locator('#question', { hasText: '<img' }).waitFor();
-    await page.getByRole('button', { name: 'Copy link' }).click();
     await page.waitForURL(/#design=/);
     const other = await visit(browser(), page.url());
     expect(await textOf(other.page)).toBe(text);

@@ -163,6 +163,33 @@ describe('a slow world', () => {
     expect(calls.filter(({ took }) => took > 10 && took < 44)).toEqual([]);
   });
 
+  test('takes no timer without a delay for a timeout', () => {
+    const actor = defineActor({
+      role: 'peer',
+      init: () => ({}),
+      start: (_state, ctx) =>
+        ctx.spawn(
+          (function* () {
+            for (;;) {
+              yield* ctx.sleep(ms(50));
+              ctx.setTimer('now', 0);
+              try {
+                yield* ctx.call(ctx.self.id === 'a' ? refs[1] : refs[0], 'ping', {}, { timeout: ms(20) });
+              } catch {
+                // The next call follows.
+              }
+            }
+          })(),
+        ),
+      on: { ping: () => 'pong' },
+      timers: { now() {} },
+    });
+    let refs;
+    const scenario = pinging({ build: ({ world }) => void (refs = ['a', 'b'].map((id) => world.node(id, { actor }))) });
+    const delays = trialsOf(scenario, 'late replies').flatMap(({ faults }) => faults.map((fault) => fault.for));
+    expect(new Set(delays)).toEqual(new Set([ms(20)]));
+  });
+
   test('keeps a declared bound on delays', () => {
     const limits = { maxMessageDelay: '20ms' };
     for (const style of ['late broadcasts', 'bunches', 'late replies'])

@@ -17,9 +17,7 @@ import type { Plan } from '../../views/plan.ts';
 import { withUnits } from '../../../explain/base/quantity.ts';
 import { pageTrace } from '../../packing/trace-columns.ts';
 import type { CheckOutcome, Outcome, DisplayData } from './messages.ts';
-import { readParams } from '../../../sim/run/params.ts';
-import { schedule, scheduleJson } from '../../../sim/faults/core/schedule.ts';
-import { withIdleWorld } from '../../../sim/run/world-of.ts';
+import { readParams, schedule, scheduleJson, withIdleWorld } from '../../../sim/internal.ts';
 import type { PlannedFault } from '../../views/plan-edits.ts';
 import { orAborted } from '../../../sim/run/aborted-run.ts';
 

@@ -2,7 +2,7 @@
 import { causalPast, type CausalColumns } from '../../../explain/facts/causal-past.ts';
 import { NodeTerms } from '../../../explain/facts/node-terms.ts';
 import { canonicalJson } from '../../../sim/base/values/json.ts';
-import { pathKey } from '../../../sim/trace/state-changes.ts';
+import { pathKey } from '../../../sim/base/values/path-key.ts';
 import { abbreviate, isObjectLiteral } from '../../base/abbreviate.ts';
 import type { StateHistory, StateTrace } from '../../views/state-history.ts';
 import type { EngineRequest, EngineResponse, NodeState, PlainValue, StateChange, StateField } from './messages.ts';

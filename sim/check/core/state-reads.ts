@@ -1,6 +1,7 @@
 /** Finds the parts of the nodes' states that a predicate reads, by evaluating it once more on proxies. */
 import { builtInTypeOf } from '../../base/values/kinds.ts';
-import { isData, pathKey, type StatePath } from '../../trace/state-changes.ts';
+import { pathKey } from '../../base/values/path-key.ts';
+import { isData, type StatePath } from '../../trace/state-changes.ts';
 import type { StateRead } from '../../trace/trace.ts';
 import type { NodeView, RunView } from './check.ts';
 

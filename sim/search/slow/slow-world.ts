@@ -94,14 +94,16 @@ function lateReplies({ setting, world, from, until, random, addList }: Stage): W
 
   return {
     step(step): void {
-      const started = timers.take(step.node);
+      // A timer without a delay is no timeout.
+      const started = timers.take(step.node).filter((delay) => delay > 0);
       for (const { verb, name, peer, call } of step.actions) {
         const begun = call && sentAt.get(call);
         if (verb === 'resumes' && begun !== undefined) responseTimes.set(name, step.at - begun);
         if (verb !== 'sends' || peer === undefined) continue;
         if (call !== undefined && !responseTimes.has(name)) sentAt.set(call, step.at);
         const timeout = Math.min(call?.timeout ?? Infinity, ...started);
-        if (step.at >= next && timeout < Infinity) delayReply(step, peer, timeout, responseTimes.get(name) ?? 0);
+        if (step.at >= next && timeout > 0 && timeout < Infinity)
+          delayReply(step, peer, timeout, responseTimes.get(name) ?? 0);
       }
     },
     sending({ from: sender, to, index }): void {
