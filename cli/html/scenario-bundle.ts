@@ -83,6 +83,10 @@ self.orrery.serve(Object.values(scenario), self);`,
         path: inPackage(`dist/page/${path}.js`),
         sideEffects: false,
       }));
+      // The package has no sources of the importer of Compose files, which reads files and so cannot run in a report.
+      build.onResolve({ filter: /^\.\/import\/index\.ts$/ }, ({ path, importer }) =>
+        importer === inPackage('design/index.ts') ? { path, external: true, sideEffects: false } : undefined,
+      );
       // A user's bundle imports orrery's entry points as externals, by the URLs from which this process loaded them.
       build.onResolve({ filter: /^file:/ }, ({ path }) => {
         const entry = ENTRY_POINTS.find(({ url }) => url === path);

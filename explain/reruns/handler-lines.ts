@@ -48,14 +48,18 @@ function fileAmong(frame: Frame, frames: readonly Frame[]): string {
 }
 
 /** Returns the culprit, or else the point of no return, or else the last step that wrote what the check read, or else the last. */
-function decidingStep(steps: readonly Step[], result: RunResult, handlers: Handlers): Step | undefined {
+function decidingStep(stacks: ReadonlyMap<Step, Stack>, result: RunResult, handlers: Handlers): Step | undefined {
   const { trace } = result;
   const check = headline(result).verdict?.check;
   const reads = trace?.checkReads?.find((one) => one.check === check)?.reads ?? [];
   const wroteRead = ({ row, node }: Step): boolean =>
     trace?.changes?.[row]?.some(({ path }) => reads.some((read) => read.node === node && overlaps(read.path, path))) ===
     true;
-  const culprit = steps.find(({ row }) => handlers.get(row)?.isCulprit);
+  const all = [...stacks.keys()];
+  const ofClasses = all.filter((step) => stacks.get(step)?.hasMethod);
+  // The other functions of a scenario with classes are its workload and its fakes.
+  const steps = ofClasses.length > 0 ? ofClasses : all;
+  const culprit = all.find(({ row }) => handlers.get(row)?.isCulprit);
   return culprit ?? steps.find(({ isDecisive }) => isDecisive) ?? steps.findLast(wroteRead) ?? steps.at(-1);
 }
 
@@ -82,18 +86,20 @@ export function withHandlerLines(
   read?: SourceReader,
 ): readonly Step[] {
   const handled = steps.filter(({ kind, row }) => kind !== 'violation' && kind !== 'fault' && handlers.has(row));
-  const rows = handled.map(({ row }) => row);
+  // The code of a restart is that which loads the state.
+  const rowOf = ({ row }: Step): number => result.trace?.loadings?.[row] ?? row;
+  const rows = handled.map(rowOf);
   const lines = RowLines.of(result, scenario, rows);
   if (lines === undefined) return steps;
   const stacks = new Map<Step, Stack>();
   for (const step of handled) {
-    const { send = step.row, field } = handlers.get(step.row) ?? {};
+    const { send = rowOf(step), field } = handlers.get(step.row) ?? {};
     const stack = lines.stackOf(send, field);
     if (stack !== undefined) stacks.set(step, stack);
   }
   const all = [...stacks.values()];
   const allFrames = all.flatMap(({ frames }) => frames);
-  const deciding = decidingStep([...stacks.keys()], result, handlers);
+  const deciding = decidingStep(stacks, result, handlers);
   return steps.map((step) => {
     const own = stacks.get(step);
     if (own === undefined) return step;

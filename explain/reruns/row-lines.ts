@@ -75,7 +75,9 @@ export class RowLines implements Follower {
     const isReply = (one: number): boolean =>
       events.kind(one) === 'send' && events.isResponse(one) && !events.isError(one);
     const hasValue = (one: number): boolean => isReply(one) && !EMPTY_PAYLOADS.includes(events.payload(one));
-    const returnRank = this.rowsOfEvent(row).some(hasValue) ? RANK.reply : RANK.return;
+    // The end of a method says less than the wait from which it has continued.
+    const startsHandler = events.kind(row) === 'deliver' && !events.isResponse(row);
+    const returnRank = this.rowsOfEvent(row).some(hasValue) ? RANK.reply : startsHandler ? RANK.return : RANK.end;
     const turns = this.turnsOfEvent(row);
     const returns = turns.map(({ lastReturn }): Use => ({ rank: returnRank, site: lastReturn }));
     const uses = turns.flatMap((turn) => turn.uses.concat(turn.fields.get(field) ?? []));

@@ -7,14 +7,17 @@ import { breakpointsOf } from './breakpoints.ts';
 
 /** A turn's line is that of its last use of the highest rank. A return counts as a reply if its event sends a value back. */
 export const RANK = {
-  wait: 0,
-  return: 1,
-  read: 2,
-  reply: 3,
-  send: 4,
-  useOfChanged: 5,
-  write: 6,
-  journalWrite: 7,
+  show: 0,
+  end: 1,
+  wait: 2,
+  return: 3,
+  read: 4,
+  reply: 5,
+  send: 6,
+  store: 7,
+  useOfChanged: 8,
+  write: 9,
+  journalWrite: 10,
 } as const;
 
 /** The stack is formatted only for the few uses whose line is wanted. */
@@ -47,6 +50,13 @@ function contentsOf(root: unknown): unknown[] {
   return contents;
 }
 
+interface LastRead {
+  readonly value: unknown;
+  readonly contents: unknown[];
+  readonly site: Error;
+  readonly isMutated: boolean;
+}
+
 export class Turn {
   /** The uses in order. Orrery also uses a node's API, as for a reply, so the highest use may have no line. */
   readonly uses: Use[] = [];
@@ -59,7 +69,7 @@ export class Turn {
   /** The number of trace rows when the turn began. */
   readonly rowsBefore: number;
   private readonly changing: ReadonlySet<unknown>;
-  private readonly lastReads = new Map<unknown, { value: unknown; contents: unknown[]; site: Error }>();
+  private readonly lastReads = new Map<unknown, LastRead>();
 
   constructor(changing: ReadonlySet<unknown>, rowsBefore: number) {
     this.rowsBefore = rowsBefore;
@@ -79,13 +89,15 @@ export class Turn {
     this.note(RANK.send, () => site);
   }
 
-  read(field: unknown, value: unknown): void {
-    this.settle(field);
+  read(field: unknown, value: unknown, isMutated = false): void {
+    const hasChanged = this.settle(field);
+    // The arguments of `set` or `push` can read the field before that call changes it.
+    if (!hasChanged && !isMutated && this.lastReads.get(field)?.isMutated) return;
     const site = currentStack();
     this.note(RANK.read, () => site);
     if (this.fields.get(field)?.rank !== RANK.write) this.fields.set(field, { rank: RANK.useOfChanged, site });
     if (isObject(value) && this.changing.has(field))
-      this.lastReads.set(field, { value, contents: contentsOf(value), site });
+      this.lastReads.set(field, { value, contents: contentsOf(value), site, isMutated });
   }
 
   assigned(field: unknown): void {
@@ -105,12 +117,14 @@ export class Turn {
   }
 
   /** A change in place, such as `this.log.push(entry)`, belongs to the last read of its field before it. */
-  private settle(field: unknown): void {
+  private settle(field: unknown): boolean {
     const last = this.lastReads.get(field);
-    if (last === undefined) return;
+    if (last === undefined) return false;
     const now = contentsOf(last.value);
-    if (now.length !== last.contents.length || now.some((value, i) => !Object.is(value, last.contents[i])))
-      this.fields.set(field, { rank: RANK.write, site: last.site });
+    const hasChanged =
+      now.length !== last.contents.length || now.some((value, i) => !Object.is(value, last.contents[i]));
+    if (hasChanged) this.fields.set(field, { rank: RANK.write, site: last.site });
+    return hasChanged;
   }
 }
 
@@ -159,12 +173,15 @@ const watchAsync: Watcher = (node, turn) => {
   const acted = (action: string): void => {
     const message = /^(?:sends|calls) (.*)/.exec(action)?.[1];
     if (message !== undefined) turn()?.sent(message);
+    else if (/^(?:stores|deletes|writes to)\b/.test(action)) turn()?.note(RANK.store);
     else if (!action.startsWith('replies to ')) turn()?.note(RANK.send);
   };
+  // After a restart, the line that has loaded the state says more.
+  const shown = (): void => turn()?.note(node.eventLoop?.isLoading ? RANK.show : RANK.write);
   const outer = guards.asyncObserver;
   guards.asyncObserver = {
     acted: (own, action, data) => (own === node ? acted(action) : outer?.acted?.(own, action, data)),
-    shown: (own) => (own === node ? turn()?.note(RANK.write) : outer?.shown?.(own)),
+    shown: (own) => (own === node ? shown() : outer?.shown?.(own)),
     handles: (own, handler) => (own === node ? breakpointsOf(world).follow(handler) : outer?.handles?.(own, handler)),
     resumed: (own, site) => (own === node ? turn()?.note(RANK.wait, () => site) : outer?.resumed?.(own, site)),
   };
@@ -188,16 +205,22 @@ const watchAsync: Watcher = (node, turn) => {
 const watchCode: Watcher = (node, turn) => {
   const { state, world, actor } = node;
   const breakpoints = breakpointsOf(world);
-  if (hasFields(state)) breakpoints.followClassOf(state);
+  // A state such as `{ limiter, jobs }` has its instances in its fields.
+  const fields = Object.entries<PropertyDescriptor>(hasFields(state) ? Object.getOwnPropertyDescriptors(state) : {});
+  const holders = new Map(fields.flatMap(([key, { value }]) => (hasFields(value) ? [[value, key] as const] : [])));
+  for (const instance of [state, ...holders.keys()]) if (hasFields(instance)) breakpoints.followClassOf(instance);
   if (node.eventLoop === undefined)
     for (const handler of Object.values(actor.spec.on ?? {})) breakpoints.follow(handler);
   const ownTurn = (): Turn | undefined =>
     (currentLoop()?.node ?? world.nodes[world.queue.node]) === node ? turn() : undefined;
   return breakpoints.listen({
-    used({ owner, name, value, isAssigned }) {
-      if (owner !== state) return;
-      if (isAssigned) turn()?.assigned(name);
-      else turn()?.read(name, value);
+    used({ owner, name, value, isAssigned, isMutated }) {
+      // A node that loads its state after a restart has not shown it yet.
+      const isState = owner === state || (node.eventLoop?.isLoading === true && ownTurn() !== undefined);
+      const field = holders.get(owner as object) ?? (isState ? name : undefined);
+      if (field === undefined) return;
+      if (isAssigned) turn()?.assigned(field);
+      else turn()?.read(field, value, isMutated);
     },
     returned: (isMethod) => ownTurn()?.returned(isMethod),
   });

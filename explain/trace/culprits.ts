@@ -11,9 +11,11 @@ import { listed } from './event-text.ts';
 import type { Analysis } from './interest.ts';
 import type { Choice } from './selection.ts';
 
-/** Says which line of its event a step cites: that of a sending, or else that of a top-level field of the state. */
+/** Says which line of its event a step cites. */
 export interface Handler {
+  /** The row of a message that the event has not awaited, if the line is that of its sending. */
   readonly send?: number;
+  /** The top-level field of the state that matters most. */
   readonly field?: unknown;
   readonly isCulprit?: boolean;
 }
@@ -58,22 +60,45 @@ function unawaitedWork({ events, subjects }: Analysis, operation: Operation, nee
 const contains = (value: unknown, part: unknown): boolean =>
   isSameData(value, part) || (isObject(value) && Object.values(value).some((inner) => contains(inner, part)));
 
+/** Returns the last event before the violation in which a node put a value into its state or its storage, or 0. */
+function lastWriter({ events, relevance }: Analysis, node: string, value: unknown): number {
+  const { row } = relevance.focus;
+  const inState = relevance.writers.lastWhere(node, row, ({ after }) => contains(after, value));
+  const stores = (one: number): boolean =>
+    events.kind(one) === 'write' && contains(JSON.parse(events.trace.detail[one] ?? '{}')?.value, value);
+  return (
+    inState ||
+    (events.between(0, row).findLast((one) => events.node(one) === node && events.rowsOf(one).some(stores)) ?? 0)
+  );
+}
+
 /**
  * Finds the event that stored the value of a wrong read after a newer write had begun, on a node that handled the read. The
- * last visit of that write to the node comes with it, because it is too early to remove the value.
+ * last visit of that write to the node comes with it, because it is too early to remove the value. If another operation has
+ * asked the node to store the value, its sender is the culprit.
  */
-function staleWrite({ events, relevance }: Analysis, read: Operation, others: readonly Operation[]): Suspect[] {
+function staleWrite(analysis: Analysis, read: Operation, others: readonly Operation[]): Suspect[] {
+  const { events, relevance } = analysis;
   const invoked = events.reader.operation(read.id, 'invoke');
   const handling = events.between(invoked, relevance.focus.row).filter((event) => events.originOf(event) === invoked);
-  const writerOn = (node: string): number =>
-    relevance.writers.lastWhere(node, relevance.focus.row, ({ after }) => contains(after, read.output));
   const nodes = new Set(handling.filter((event) => events.isCustom(event)).map((event) => events.node(event)));
-  const writer = Math.max(0, ...[...nodes].map(writerOn));
+  const writer = Math.max(0, ...[...nodes].map((node) => lastWriter(analysis, node, read.output)));
   const isNewer = ({ input, invokedAt }: Operation): boolean =>
     !isSameData(input, read.output) && invokedAt <= events.at(writer);
-  const ownAt = others.find(({ input }) => isSameData(input, read.output))?.invokedAt ?? -1;
-  const newer = others.findLast((one) => !isRead(one) && isNewer(one) && one.invokedAt > ownAt);
+  const own = others.find(({ input }) => isSameData(input, read.output));
+  const newer = others.findLast((one) => !isRead(one) && isNewer(one) && one.invokedAt > (own?.invokedAt ?? -1));
   if (writer === 0 || newer === undefined || events.isOfDesign(writer) || events.kind(writer) === 'boot') return [];
+  const request = events.handler[events.rowsOf(writer).at(-1) as number] as number;
+  const isAsked =
+    events.kind(request) === 'deliver' && !events.isResponse(request) && contains(events.data(request), read.output);
+  if (isAsked && own !== undefined && events.originOf(writer) !== events.reader.operation(own.id, 'invoke')) {
+    const sender = events.eventOf[events.sending(request)] as number;
+    if (events.isCustom(sender))
+      return [
+        { event: sender, repeats: [], isCulprit: true },
+        { event: writer, repeats: [] },
+      ];
+  }
   const field = events.changesOf(writer).find(({ after }) => contains(after, read.output))?.path[0];
   const origin = events.reader.operation(newer.id, 'invoke');
   const visit = events
@@ -85,6 +110,35 @@ function staleWrite({ events, relevance }: Analysis, read: Operation, others: re
   return [{ event: visit, repeats: [], ...(isIdle && { field, remark: `${field} does not change` }) }, culprit];
 }
 
+/** Returns the event in which a user's server has acknowledged an operation, if that event changes its state. */
+function acknowledgement({ events }: Analysis, { id }: Operation): Suspect[] {
+  const completion = events.eventOf[events.reader.operation(id, 'complete')] as number;
+  const event = events.kind(completion) === 'deliver' ? (events.eventOf[events.sending(completion)] as number) : 0;
+  const isOwn = event > 0 && events.isCustom(event) && !events.isOfDesign(event);
+  return isOwn && events.changesOf(event).length > 0 ? [{ event, repeats: [] }] : [];
+}
+
+/**
+ * Without a better suspect, returns the event among the steps in which a fault has changed a node: a write that its crash has
+ * lost, a duplicate, or a restart that changes a value. Otherwise it is the acknowledgement of a write whose loss is undated.
+ */
+export function likelyCulprit(
+  { acknowledged, loss }: StepContext,
+  analysis: Analysis,
+  shown: readonly number[],
+): number | undefined {
+  const { events } = analysis;
+  const own = shown.filter((event) => events.isCustom(event) && !events.isOnClient(event));
+  const losesWrite = (event: number): boolean =>
+    events.has(event, 'write') && events.has(event, 'send') && events.kind(events.nextSyncOrCrash(event)) === 'crash';
+  const isDuplicate = (event: number): boolean => events.isDuplicate(event) && events.changesOf(event).length > 0;
+  const resetsValue = (event: number): boolean =>
+    events.kind(event) === 'boot' &&
+    events.changesOf(event).some(({ before, after }) => before !== undefined && after !== undefined);
+  const [early] = acknowledged && loss === undefined ? acknowledgement(analysis, acknowledged) : [];
+  return own.findLast(losesWrite) ?? own.findLast(isDuplicate) ?? own.findLast(resetsValue) ?? early?.event;
+}
+
 export function suspectsOf({ acknowledged, until }: StepContext, analysis: Analysis): Suspect[] {
   const { events, relevance } = analysis;
   const { cited, row } = relevance.focus;
@@ -93,6 +147,7 @@ export function suspectsOf({ acknowledged, until }: StepContext, analysis: Analy
   const returned = acknowledged ? [acknowledged] : others.filter(({ completedAt }) => completedAt <= until);
   const inFlight = returned.flatMap((one) => unawaitedWork(analysis, one, wrong?.invokedAt ?? until));
   if (inFlight.length > 0) return inFlight.slice(-1);
+  if (acknowledged !== undefined) return acknowledgement(analysis, acknowledged);
   const isStale = wrong?.outcome === 'ok' && isRead(wrong) && wrong.output !== undefined;
   return isStale ? staleWrite(analysis, wrong, others) : [];
 }

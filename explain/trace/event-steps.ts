@@ -11,7 +11,7 @@ import { withAdditions } from './additions.ts';
 import { keptLines, pathText } from './change-text.ts';
 import { compactValue } from './compact-value.ts';
 import type { Draft, StepContext } from './context.ts';
-import { suspectsOf, type Handler, type Suspect } from './culprits.ts';
+import { likelyCulprit, suspectsOf, type Handler, type Suspect } from './culprits.ts';
 import { EventText, listed } from './event-text.ts';
 import { Events } from './events.ts';
 import type { Site } from './fault-steps.ts';
@@ -124,13 +124,29 @@ export function eventSteps(context: StepContext, trace: TraceData, inquiry: Inqu
     lastEvent: last && watched !== undefined ? { ...last, node: watched } : last,
     sites: closest.map(siteOf),
     values: valuesRead(analysis, readsAtViolation(context, events)),
-    handlers: new Map(
-      choices
-        .filter(({ event }) => events.isCustom(event) && events.kind(event) !== 'drop' && events.kind(event) !== 'boot')
-        .map((choice) => [choice.event, { field: notableChanges(analysis, choice.event)[0]?.path[0], ...choice }]),
-    ),
+    handlers: handlersOf(context, analysis, choices),
     quorums: quorumsOf(events, showsOnsets ? [] : described),
   };
+}
+
+function handlersOf(context: StepContext, analysis: Analysis, choices: readonly Suspect[]): Handlers {
+  const { events } = analysis;
+  const shown = choices.map(({ event }) => event);
+  const likely = choices.some(({ isCulprit }) => isCulprit) ? undefined : likelyCulprit(context, analysis, shown);
+  const hasCode = ({ event }: Suspect): boolean =>
+    events.isCustom(event) &&
+    events.kind(event) !== 'drop' &&
+    (events.kind(event) !== 'boot' || events.trace.loadings?.[event] !== undefined);
+  return new Map(
+    choices.filter(hasCode).map(({ event, send, field, isCulprit = event === likely }) => [
+      event,
+      {
+        ...(send && { send }),
+        field: field ?? (notableChanges(analysis, event)[0] ?? events.changesOf(event)[0])?.path[0],
+        isCulprit,
+      },
+    ]),
+  );
 }
 
 /** A suspect gets a step of its own, even if it was folded into another. */

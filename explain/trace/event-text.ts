@@ -219,7 +219,9 @@ export class EventText {
       events.node(other) === events.node(event) &&
       events.label(other) === events.label(event);
     const earlier = [...this.shown].filter(isSame);
+    // A new request can equal an earlier one, unless it has a value of the violation, such as an id.
     if (
+      hasValues &&
       earlier.some(
         (other) => events.peer(other) === events.peer(event) && events.payload(other) === events.payload(event),
       )

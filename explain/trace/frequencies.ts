@@ -29,7 +29,7 @@ const NAME = /^[A-Za-z_]+$/;
 const WORD = /^[A-Za-z _-]{1,24}$/;
 
 /** A change has one of these directions, or else the number of the word that it assigns. */
-const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6 } as const;
+const DIRECTION = { other: 0, added: 1, removed: 2, up: 3, down: 4, true: 5, false: 6, negative: 7 } as const;
 const FEATURE = { noChange: -1, noMessage: -2, late: -3, tooLate: -4, duplicate: -5 } as const;
 const RADIX = 1024;
 
@@ -307,6 +307,7 @@ export class Frequencies {
     if (before === undefined) direction = DIRECTION.added;
     else if (after === undefined || after === null) direction = DIRECTION.removed;
     else if (typeof after === 'boolean') direction = after ? DIRECTION.true : DIRECTION.false;
+    else if (typeof after === 'number' && after < 0 && (before as number) >= 0) direction = DIRECTION.negative;
     else if (typeof after === 'number') direction = after < (before as number) ? DIRECTION.down : DIRECTION.up;
     else if (typeof after === 'string' && WORD.test(after) && !this.nodeNames.has(after)) direction = this.word(after);
     return field.id * RADIX + (direction % RADIX);

@@ -54,7 +54,12 @@ export class EventList {
   /** Reloads the list after the displayed run has changed. */
   renew(): void {
     const { page, trace } = this.#stage;
-    this.#steps = new Map(page.steps.filter((step) => step.row > 0).map((step) => [step.row, step.number]));
+    this.#steps = new Map(
+      page.steps
+        .filter((step) => step.row > 0)
+        .toReversed()
+        .map((step) => [step.row, step.number]),
+    );
     this.#strong = new Set(page.highlighted);
     this.#failureRow = page.steps.find((step) => step.kind === 'violation')?.row ?? 0;
     this.#matching = Int32Array.from({ length: trace.at.length }, (_, i) => i + 1);

@@ -55,6 +55,7 @@ async function start(): Promise<void> {
       const address = new URL(newURL).hash;
       if (!open(address) && address === '') {
         store.start(stage.page);
+        store.instant = page.map?.opening;
         store.show(...page.opening);
       }
       store.changed();

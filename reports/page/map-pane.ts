@@ -97,6 +97,7 @@ export class MapPane {
     write('map-clock', instant(at));
     if (this.#slider !== undefined) {
       this.#slider.max = String(map.end);
+      this.#slider.step = String(Math.max(1, Math.round(map.end / 400)));
       this.#slider.value = String(at);
       this.#slider.setAttribute('aria-valuetext', instant(at));
     }

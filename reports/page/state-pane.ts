@@ -222,7 +222,7 @@ export class StatePane {
     const phase = this.#phase(node, at);
     head.append(makeElement('strong', '', printable(node)), ` `, makeElement('span', 'quiet', phase));
     if (changedBy > 0) {
-      const link = makeElement('button', 'plain', `changed in row ${changedBy}`);
+      const link = makeElement('button', 'plain', `fields changed in row ${changedBy}`);
       link.type = 'button';
       link.dataset['row'] = String(changedBy);
       head.append(' ', link);

@@ -5,17 +5,31 @@ import type { Control } from './messages.ts';
 
 type Input = HTMLInputElement | HTMLSelectElement;
 
+/** In milliseconds. */
+const PAUSE = 700;
+
 export class FieldsPane {
   readonly #root = byId('fields');
   #shown: readonly Control[] = [];
 
   constructor(set: (control: Control, value: string) => void) {
+    let waiting: ReturnType<typeof setTimeout> | undefined;
+    const commit = (input: Input): void => {
+      clearTimeout(waiting);
+      const control = this.#shown[this.#inputs.indexOf(input)];
+      const value = input.value.trim();
+      if (control !== undefined && value !== '' && value !== control.value) set(control, value);
+    };
+    // As in the editor, a value applies once the user pauses.
+    this.#root.addEventListener('input', ({ target }) => {
+      clearTimeout(waiting);
+      waiting = setTimeout(() => commit(target as Input), PAUSE);
+    });
     this.#root.addEventListener('change', ({ target }) => {
       const input = target as Input;
-      const control = this.#shown[this.#inputs.indexOf(input)];
-      if (control === undefined) return;
-      if (input.value.trim() === '') input.value = control.value;
-      if (input.value !== '') set(control, input.value.trim());
+      if (input.validity.badInput) input.reportValidity();
+      else if (input.value.trim() === '') input.value = this.#shown[this.#inputs.indexOf(input)]?.value ?? '';
+      commit(input);
     });
   }
 

@@ -16,8 +16,10 @@ const ORIGINAL = '';
 const normalised = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
 const checksum = ({ file, name, text }: Original): number => checksumOf([file, name, text]);
 
-export const keyOf = (original: Original): string =>
-  original.anchor === undefined ? String(checksum(original)) : `${location.pathname}#${original.anchor}`;
+/** The drafts of a file are listed together, whether the page or a link has supplied its original. */
+const draftsOf = ({ file }: Original): string => `${location.pathname} ${file}`;
+
+export const keyOf = (original: Original): string => `${original.anchor} ${checksum(original)}`;
 
 export class Versions {
   readonly #drafts = new Drafts();
@@ -58,7 +60,7 @@ export class Versions {
 
   /** Opens a version. Without an id, it is the latest draft, unless the original has changed since. */
   open(original: Original, id?: string): void {
-    const drafts = this.#drafts.of(keyOf(original));
+    const drafts = this.#drafts.of(draftsOf(original));
     this.#original = original;
     this.#draft = drafts.find((draft) => (id === undefined ? draft.original === checksum(original) : draft.id === id));
     this.#draw();
@@ -67,7 +69,7 @@ export class Versions {
   edited(text: string): void {
     const original = this.#original;
     if (text !== normalised(original.text)) {
-      this.#draft = this.#drafts.save(keyOf(original), this.#draft, { text, original: checksum(original) });
+      this.#draft = this.#drafts.save(draftsOf(original), this.#draft, { text, original: checksum(original) });
     } else {
       if (this.#draft !== undefined) this.#drafts.remove(this.#draft);
       this.#draft = undefined;
@@ -76,12 +78,14 @@ export class Versions {
   }
 
   #draw(): void {
-    const key = keyOf(this.#original);
     const own = this.#draft;
     // Another tab can have changed or discarded the draft that this one shows.
-    const drafts = [...(own ? [own] : []), ...this.#drafts.of(key).filter(({ id }) => id !== own?.id)];
+    const drafts = [
+      ...(own ? [own] : []),
+      ...this.#drafts.of(draftsOf(this.#original)).filter(({ id }) => id !== own?.id),
+    ];
     const options = drafts.map((draft) => {
-      const time = new Date(draft.savedAt).toLocaleString([], { dateStyle: 'short', timeStyle: 'short' });
+      const time = new Date(draft.savedAt).toLocaleString([], { dateStyle: 'short', timeStyle: 'medium' });
       return html`<option value="${draft.id}">Draft, ${this.#drafts.isStored(draft) ? time : 'not stored'}</option>`;
     });
     setHtml(
@@ -92,6 +96,6 @@ export class Versions {
     this.#list.value = this.id;
     this.#list.hidden = drafts.length === 0;
     byId('discard').hidden = own === undefined;
-    this.#last.set(key, this.id);
+    this.#last.set(keyOf(this.#original), this.id);
   }
 }

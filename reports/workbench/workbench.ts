@@ -36,6 +36,9 @@ interface Parsed {
 interface Shown extends Parsed {
   readonly variants: number;
   readonly outcomes: readonly Outcome[];
+  readonly warnings: readonly Problem[];
+  /** The time that the outcomes took. */
+  readonly seconds: number;
   /** The reason why the design's fix could not run. */
   readonly fixError?: string;
 }
@@ -241,23 +244,19 @@ export class Workbench {
     const began = performance.now();
     const document = this.#document;
     let next: Shown | undefined;
-    let warnings: readonly Problem[] = [];
     this.#enter('running', 'Running …');
     const receive = (message: WorkerMessage): void => {
       if (message.kind === 'read') {
-        next = { text: document.text, design: message.design, variants: message.variants, outcomes: [] };
-        warnings = message.warnings;
+        const { design, variants, warnings } = message;
+        next = { text: document.text, design, variants, warnings, outcomes: [], seconds: 0 };
         this.#read(message);
       }
       if (message.kind === 'progress') this.#status.setProgress(message.fraction, message.variant, next?.variants ?? 1);
       if (message.kind === 'failed') this.#enter('failed', message.message);
       if (message.kind === 'invalid fix' && next !== undefined) this.#show({ ...next, fixError: message.message });
       if (message.kind === 'outcome' && next !== undefined) {
-        next = { ...next, outcomes: [...next.outcomes, message.outcome] };
+        next = { ...next, outcomes: [...next.outcomes, message.outcome], seconds: (performance.now() - began) / 1_000 };
         this.#show(next);
-        const took = ((performance.now() - began) / 1_000).toFixed(1);
-        const [{ seed, digest, map }] = next.outcomes as [Outcome];
-        this.#status.say(`${clock(map.end, map.end)} simulated in ${took} s. Seed ${seed}, digest ${digest}`, warnings);
       }
       if (message.kind !== 'done') return;
       this.#cancel();
@@ -359,6 +358,9 @@ export class Workbench {
       showVerdict(outcome, variant === 0, leading, story, at);
       setHtml(byId('variants'), variantsMarkup(outcomes, variant, variants, fixError).text);
       setHtml(byId('promises'), checksMarkup(outcomes, variant, design, text).text);
+      const { seed, digest, map } = outcome;
+      const took = `${clock(map.end, map.end)} simulated in ${shown.seconds.toFixed(1)} s`;
+      if (this.#phase !== 'failed') this.#status.say(`${took}. Seed ${seed}, digest ${digest}`, shown.warnings);
       this.#editor.mark({ part: this.#chosenLines, faults: faultLines(design, at) });
     }
     this.#time.draw(outcomes, variant, leading, { at, spoken: isFresh ? `${story.struck} ${story.fare}` : '' });

@@ -52,7 +52,7 @@ export interface StackFrame {
   readonly line: number;
   /** The name of the function, which is empty if it has none. */
   readonly callee: string;
-  /** Set on the innermost frame outside the helpers that several steps share. */
+  /** Set on the innermost frame outside a helper. */
   readonly isDistinct?: true;
 }
 

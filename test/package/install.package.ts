@@ -156,6 +156,12 @@ describe.each(ways)('installed from %s', (way, source) => {
     expect(readFileSync(join(folder, 'orrery-report/mine-mine.html'), 'utf8')).toContain('id="engine"');
   });
 
+  test('the report of a design includes the simulator', () => {
+    const design = 'node_modules/orrery/examples/designs/retries.yaml';
+    command(folder, 'npx', 'orrery', 'run', design, '--reporter', 'html', '--out', 'design-report');
+    expect(readFileSync(join(folder, 'design-report/retries-retries.html'), 'utf8')).toContain('id="engine"');
+  });
+
   test('the report of a bundled scenario includes the simulator, even if it reads YAML', () => {
     command(folder, 'npx', 'orrery', 'run', 'rate-limit-fixed-window', '--reporter', 'html');
     expect(readFileSync(join(folder, 'orrery-report/rate-limit-fixed-window-edge-burst.html'), 'utf8')).toContain(

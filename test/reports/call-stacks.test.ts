@@ -75,6 +75,80 @@ function checks() { return [linearizable(register())]; }`);
   expect([shown.node, distinctLine(shown)]).toEqual(['a', lineOf(text, '// returns')]);
 });
 
+test.each([
+  ['an assignment that starts a method', 'this.#count = (value * performance.now()) / 90;'],
+  ['an increment within an expression', 'const job = { id: (this.#count += value), value };'],
+  ['a call whose argument reads the field', 'this.#counts.set(1, this.#get() + value);'],
+])('a write is at its own line: %s @slow', (_name, statement) => {
+  const text = scenarioWith(`
+class Counter {
+  #count = 0;
+  #counts = new Map();
+  get total() { return this.#count + this.#get(); }
+  add() {
+    this.#set(1); // calls
+  }
+  #get() {
+    return this.#counts.get(1) ?? 0;
+  }
+  #set(value) {
+    ${statement}
+    return value;
+  }
+}
+function build({ world }) {
+  asyncNodes(world, 'counter', ['a'], ({ show }) => {
+    const counter = new Counter();
+    show(() => ({ counter }));
+    setInterval(() => counter.add(), 100);
+  });
+}
+function checks() { return [always('few', (view) => (view.state('a')?.counter.total ?? 0) < 2)]; }`);
+  const step = resultOf(['own.ts'], { 'own.ts': text }).steps.find(({ excerpt }) => excerpt);
+  expect([step.stack[0].line, distinctLine(step)]).toEqual([lineOf(text, statement), lineOf(text, '// calls')]);
+});
+
+test.each([
+  ['a write that a crash has lost', "void storage.put('n', 1);", 'void storage.put'],
+  ['a restart that changes a value', "await storage.put('other', 1);", '// loads'],
+])('the code that is shown is that of %s @slow', (_name, store, marked) => {
+  const text = scenarioWith(`
+class Sender {
+  #sent = 0;
+  async open(storage) {
+    this.#sent = (await storage.get('n')) ?? 0; // loads
+  }
+  async run(storage, send) {
+    if (this.#sent > 0) return;
+    ${store}
+    send('b', 'ping');
+    this.#count();
+  }
+  #count() { ${marked === '// loads' ? 'this.#sent++;' : ''} }
+}
+function build({ world }) {
+  asyncNodes(world, 'sender', ['a'], async ({ show, storage, send }) => {
+    const sender = new Sender();
+    await sender.open(storage);
+    show(() => sender);
+    await sleep(100);
+    await sender.run(storage, send);
+  });
+  asyncNodes(world, 'receiver', ['b'], ({ show, listen }) => {
+    const state = { pings: 0 };
+    show(() => state);
+    listen({ ping: () => void state.pings++ });
+  });
+}
+function checks() { return [always('once', (view) => (view.state('b')?.pings ?? 0) < 2)]; }`);
+  const faults = JSON.stringify([
+    { kind: 'disk-slow', node: 'a', at: '50ms', for: '200ms', factor: marked === '// loads' ? 1.5 : 100_000 },
+    { kind: 'crash', node: 'a', at: '200ms', for: '100ms' },
+  ]);
+  const { steps } = resultOf(['own.ts', '--faults', faults], { 'own.ts': text });
+  expect(distinctLine(steps.find(({ excerpt }) => excerpt))).toBe(lineOf(text, marked));
+});
+
 test('a step that sets a flag does not stand for one that clears it @slow', () => {
   const text = scenarioWith(`
 function build({ world }) {

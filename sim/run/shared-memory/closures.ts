@@ -6,7 +6,7 @@
  * function's scope at its next call. The condition hands over an accessor, and is false, so the code never pauses.
  */
 import { countAtMost } from '../../base/binary-search.ts';
-import { valueAt } from '../../base/collections.ts';
+import { groupBy, valueAt } from '../../base/collections.ts';
 import { authorOf, type Author } from '../../base/source-line.ts';
 import { stackHere } from '../../world/host/simulated-host.ts';
 import { builtIn, canInterrupt, hasInspector, isDebugged, realProcess } from '../hangs/interrupt.ts';
@@ -56,10 +56,14 @@ export interface PrivateUse {
   readonly name: string;
   readonly value: unknown;
   readonly isAssigned: boolean;
+  /** Whether the statement calls a method that changes a collection, such as `push`. */
+  readonly isMutated: boolean;
 }
 
 /** Matches the use of a private field, and the operator if that assigns it. The call of a private method is none. */
 const PRIVATE_USE = /this\.#([\p{ID_Continue}$]+)(?![\p{ID_Continue}$(])(\s*(?:\+\+|--|[-+*/%&|?]*=(?!=)))?/gu;
+
+const MUTATOR = /^\s*\.(?:set|add|delete|clear|push|pop|shift|unshift|splice)\(/;
 
 /** The inspector's scripts find the exchange on `process`, and conditions on `Symbol`, because Jest gives a test its own `process`. */
 const KEY = 'orrery.closures';
@@ -189,15 +193,33 @@ export class Closures {
     // The location of a class is that of its constructor, and private methods have no function object.
     const offset = script.lastIndexOf(text, (lineStarts[start.lineNumber] ?? 0) + (start.columnNumber ?? 0));
     if (offset < 0) return;
-    for (const { index, 1: name, 2: assignment } of text.matchAll(PRIVATE_USE)) {
-      const lineNumber = countAtMost(lineStarts, offset + index) - 1;
-      const columnNumber = offset + index - (lineStarts[lineNumber] as number);
-      const use = `{ owner: this, name: '${name}', value: this.#${name}, isAssigned: ${assignment !== undefined} }`;
-      this.post('Debugger.setBreakpoint', {
-        location: { scriptId, lineNumber, columnNumber },
-        condition: `${receiver}(${use}), false`,
+    const locationAt = (index: number): Location => {
+      const lineNumber = countAtMost(lineStarts, index) - 1;
+      return { scriptId, lineNumber, columnNumber: index - (lineStarts[lineNumber] as number) };
+    };
+    // V8 moves a breakpoint within an expression to the next place at which it can stop, which is after the use.
+    const stops = this.stopsIn({ start: locationAt(offset), end: locationAt(offset + text.length) })
+      .map(({ lineNumber, columnNumber = 0 }) => (lineStarts[lineNumber] as number) + columnNumber)
+      .toSorted((a, b) => a - b);
+    // The stop of an assignment is at its operator, so a statement can start with a use.
+    const stopOf = (index: number): number | undefined => {
+      const count = countAtMost(stops, index);
+      const before = stops[count - 1];
+      return before === undefined || /[;\n]/.test(script.slice(before, index)) ? stops[count] : before;
+    };
+    const usesByStop = groupBy(text.matchAll(PRIVATE_USE), ({ index }) => stopOf(offset + index));
+    for (const [stop, uses] of usesByStop) {
+      const calls = uses.map(({ index, 0: whole, 1: name, 2: assignment }) => {
+        const kind = `isAssigned: ${assignment !== undefined}, isMutated: ${MUTATOR.test(text.slice(index + whole.length))}`;
+        return `${receiver}({ owner: this, name: '${name}', value: this.#${name}, ${kind} })`;
       });
+      if (stop !== undefined)
+        this.post('Debugger.setBreakpoint', { location: locationAt(stop), condition: `${calls}, false` });
     }
+  }
+
+  private stopsIn(range: object): (Location & { readonly type?: string })[] {
+    return this.post<{ locations: Location[] }>('Debugger.getPossibleBreakpoints', range)?.locations ?? [];
   }
 
   /** Calls `receive` just before a function with this source returns, until `close`. */
@@ -206,11 +228,7 @@ export class Closures {
     if (start === undefined || this.returning.size === this.returning.add(JSON.stringify(start)).size) return;
     const condition = `${this.expressionOf(receive)}(), false`;
     if (authorOf(this.fileOf(start), this.own) !== 'user') return;
-    const found = this.post<{ locations: (Location & { type?: string })[] }>('Debugger.getPossibleBreakpoints', {
-      start,
-      restrictToFunction: true,
-    });
-    for (const { type, ...location } of found?.locations ?? [])
+    for (const { type, ...location } of this.stopsIn({ start, restrictToFunction: true }))
       if (type === 'return') this.post('Debugger.setBreakpoint', { location, condition });
   }
 
