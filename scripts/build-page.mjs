@@ -46,6 +46,9 @@ const PROGRAMS_ONLY = { 'drill-pilot.ts': 'DrillPilot' };
 /** A report replays its run with a full recording. */
 const LIGHT_RECORDING_ONLY = { 'write-tracker.ts': 'WriteTracker, untracked = (value) => value' };
 
+/** An exercise is an async node, which a browser cannot run. */
+const EXERCISES_ONLY = { 'exercise-steps.ts': 'exerciseSteps' };
+
 /**
  * Leaves the exports of these modules undefined.
  * @param {string} folder
@@ -88,7 +91,7 @@ async function engineWith(modules, names) {
     write: false,
     // immer reads NODE_ENV. Nothing else uses a Node global.
     define: { 'process.env.NODE_ENV': '"production"' },
-    plugins: [native, withoutInterruption, without('world', LIGHT_RECORDING_ONLY)],
+    plugins: [native, withoutInterruption, without('world', LIGHT_RECORDING_ONLY), without('trace', EXERCISES_ONLY)],
   });
   const [output] = Object.values(metafile.outputs);
   const used = Object.entries(output?.inputs ?? {})

@@ -50,6 +50,10 @@ export class MapPane {
       this.#playing = false;
       this.#moveTo(Number(this.#slider?.value));
     });
+    // An arrow key moves by a visible step, but any other time is exact.
+    this.#slider?.addEventListener('keydown', ({ key, target }) => {
+      if (key.startsWith('Arrow')) (target as HTMLInputElement).step = String(Math.ceil(stage.page.end / 400));
+    });
     this.#slider?.addEventListener('change', () => this.#stand());
     this.#button?.addEventListener('click', () => (this.#playing ? this.#stand() : this.#play()));
   }
@@ -97,7 +101,7 @@ export class MapPane {
     write('map-clock', instant(at));
     if (this.#slider !== undefined) {
       this.#slider.max = String(map.end);
-      this.#slider.step = String(Math.max(1, Math.round(map.end / 400)));
+      this.#slider.step = '1';
       this.#slider.value = String(at);
       this.#slider.setAttribute('aria-valuetext', instant(at));
     }

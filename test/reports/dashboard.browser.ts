@@ -44,6 +44,8 @@ describeInBrowser('the dashboard in a report', (browser) => {
     await plots.first().press('ArrowRight');
     const at = await plots.first().getAttribute('aria-valuenow');
     await page.waitForFunction((value) => (document.getElementById('map-at') as HTMLInputElement).value === value, at);
+    await page.locator('#map-at').press('ArrowRight');
+    expect(Number(await page.locator('#map-at').inputValue()) - Number(at)).toBeGreaterThan(1_000);
     await page.locator('#map-at').press('End');
     await page.waitForFunction(() => {
       const plot = document.querySelector('#components [role=slider]');

@@ -61,8 +61,8 @@ async function markedCode(page: Page, file: string, line: number): Promise<strin
 }
 
 async function shownState(page: Page, node: string): Promise<Record<string, string>> {
-  const names = await card(page, node).locator('dt').allTextContents();
-  const values = await card(page, node).locator('dd').allTextContents();
+  const names = await card(page, node).locator('dl:not(.storage) dt').allTextContents();
+  const values = await card(page, node).locator('dl:not(.storage) dd').allTextContents();
   return Object.fromEntries(names.map((name, i) => [name, values[i]]));
 }
 
@@ -122,6 +122,8 @@ describeInBrowser('the source in a report', (browser) => {
     const { page, close } = await visit(browser(), reportOf({ 'stored.ts': STORED }, 'stored.ts'));
     await card(page, 'a').waitFor();
     // The node has restarted at 351 ms, and the deadline is at 2,251 ms.
+    await page.locator('[data-step]').last().click();
+    await page.locator('#state-said', { hasText: /at 2\.2/ }).waitFor({ timeout: 20_000 });
     expect(await shownState(page, 'a')).toEqual({ count: '4', ticks: '27' });
     await page.locator('[data-step]', { hasText: 'count: 3 → 4' }).click();
     await page.locator('#state-changes li', { hasText: /count 3 → 4/ }).waitFor();
