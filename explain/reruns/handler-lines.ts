@@ -47,7 +47,7 @@ function fileAmong(frame: Frame, frames: readonly Frame[]): string {
   return tail(own, length);
 }
 
-/** Returns the culprit, or else the point of no return, or else the last step that wrote what the check read, or else the last. */
+/** Returns the culprit, or else the point of no return, or else the last step that wrote what the check read, or else the last. Apart from the culprit, steps in methods come first. */
 function decidingStep(stacks: ReadonlyMap<Step, Stack>, result: RunResult, handlers: Handlers): Step | undefined {
   const { trace } = result;
   const check = headline(result).verdict?.check;

@@ -41,7 +41,7 @@ export interface WhatIfOptions {
   readonly timings: ReadonlyMap<string, string>;
   /** Returns the original run for display. */
   readonly restore: () => DisplayData;
-  /** Updates the status line. Without a text, it says how the original run has replayed. */
+  /** Updates the status line. Without arguments, it shows the result of replaying the original run. */
   showStatus(text?: string, className?: string): void;
 }
 

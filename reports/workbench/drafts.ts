@@ -1,5 +1,5 @@
 /**
- * Keeps the user's edits in the browser. An edit never overwrites a text that is not on its screen, so two tabs, or an
+ * Keeps the user's edits in the browser. An edit overwrites only the draft that its tab shows, so two tabs, or an
  * edit of the original, start drafts of their own.
  */
 

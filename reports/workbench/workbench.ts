@@ -27,7 +27,7 @@ const PAUSE = 350;
 /** A run that takes longer than this, in milliseconds, shows its progress and replaces the earlier map with its own. */
 const SLOW = 400;
 
-/** A text without errors, and its design. */
+/** YAML without errors, and its design. */
 interface Parsed {
   readonly text: string;
   readonly design: Design;

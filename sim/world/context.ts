@@ -416,7 +416,7 @@ export class Context<S = unknown> {
   }
 
   /**
-   * Tells checks that this replica drops the part of its log that a new leader does not have.
+   * Notifies checks that this replica drops the part of its log that a new leader does not have.
    * @internal
    */
   announceDiscard(): void {
