@@ -2,9 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { Events } from '../../explain/trace/events.ts';
+import { Frequencies } from '../../explain/trace/frequencies.ts';
 import { stepsOf } from '../../explain/trace/steps.ts';
 import { parseKnownFile } from '../../harness/load/known-file.ts';
-import { parseRepro, run } from '../../sim/index.ts';
+import { defineActor, defineScenario, holds, parseRepro, run } from '../../sim/index.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
@@ -149,20 +151,33 @@ function checks() { return [always('once', (view) => (view.state('b')?.pings ?? 
   expect(distinctLine(steps.find(({ excerpt }) => excerpt))).toBe(lineOf(text, marked));
 });
 
-test('a step that sets a flag does not stand for one that clears it @slow', () => {
-  const text = scenarioWith(`
-function build({ world }) {
-  asyncNodes(world, 'lamp', ['a'], ({ show }) => {
-    const state = { count: 0, isOn: false };
-    show(() => state);
-    setInterval(() => Object.assign(state, { count: state.count + 1, isOn: !state.isOn }), 10);
+test('events that set and clear a flag are opposite, and those that both set it are not', () => {
+  const actor = defineActor({
+    role: 'lamp',
+    init: () => ({ count: 0, isOn: false }),
+    start: (_state, ctx) => ctx.setTimer('tick', '10ms'),
+    timers: {
+      tick(state, ctx) {
+        state.count++;
+        state.isOn = !state.isOn;
+        if (state.count < 3) ctx.setTimer('tick', '10ms');
+      },
+    },
   });
-}
-function checks() { return [always('few', (view) => (view.state('a')?.count ?? 0) < 60)]; }`);
-  const counts = resultOf(['own.ts'], { 'own.ts': text }).steps.flatMap(
-    (step) => /(\d+) times/.exec(wholeText(step))?.[1] ?? [],
-  );
-  for (const count of counts) expect(Number(count)).toBeLessThanOrEqual(30);
+  const build = ({ world }) => ({ node: world.node('a', { actor }) });
+  const scenario = defineScenario({
+    name: 'lamp',
+    question: 'Why?',
+    duration: '1s',
+    expect: holds(),
+    build,
+    checks: () => [],
+  });
+  const { trace, nodes } = run(scenario, { record: true });
+  const events = new Events(trace, nodes);
+  const frequencies = new Frequencies(events, 0);
+  const [on, off, onAgain] = events.all.filter((event) => events.kind(event) === 'timer');
+  expect([frequencies.areOpposite(on, off), frequencies.areOpposite(on, onAgain)]).toEqual([true, false]);
 });
 
 test('a tab that goes offline and online has a step for each, with its listener, and the value of the final check @slow', () => {
