@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
 import { contest } from '../../bench/base/contest.ts';
 import { TypedHeap } from '../../bench/reference/typed-heap.ts';
@@ -49,17 +49,22 @@ describe('statistics', () => {
 describe('a contest', () => {
   test('gives every contestant its turn in every round, warm-up first, and counts per unit', () => {
     const turns: string[] = [];
-    const contestant = (name: string) => ({
+    let now = 0;
+    using clock = jest.spyOn(performance, 'now');
+    clock.mockImplementation(() => now);
+    const contestant = (name: string, milliseconds: number) => ({
       run: () => {
         turns.push(name);
+        now += milliseconds;
         return 1_000_000;
       },
     });
-    const times = contest(3, [contestant('a'), contestant('b')]);
+    const times = contest(3, [contestant('a', 2), contestant('b', 5)]);
     expect(turns.join('')).toBe('ababababab');
-    expect(times.map((list) => list.length)).toEqual([3, 3]);
-    // A million units take almost no time, so each takes far less than a nanosecond.
-    expect(times.flat().every((nanoseconds) => nanoseconds >= 0 && nanoseconds < 1)).toBe(true);
+    expect(times).toEqual([
+      [2, 2, 2],
+      [5, 5, 5],
+    ]);
   });
 
   test('uses the timing that a contestant reports', () => {
