@@ -72,6 +72,8 @@ export interface Condition {
 export interface LinkCondition {
   readonly condition: Condition;
   readonly draws: KeyedRandom;
+  /** For a bandwidth fault, the time at which its queue is empty. The queue ends with the fault, and delays no later message. */
+  busyUntil: Micros;
 }
 
 /** The behaviour of a link without faults. */
@@ -128,7 +130,7 @@ export class Link {
   holds: readonly Effect[] = NOTHING;
   stops: readonly Condition[] = NOTHING;
   bent: readonly LinkCondition[] = NOTHING;
-  /** Under a bandwidth limit, the time at which all queued bytes have been transmitted. */
+  /** Under the link's own bandwidth limit, the time at which all queued bytes have been transmitted. */
   busyUntil: Micros = 0;
   /** The messages held by a clog. Those that were in flight come late, so the release sorts them into send order. */
   held: Envelope[] = EMPTY;
@@ -229,7 +231,8 @@ export class Link {
   }
 
   private bend(condition: Condition): LinkCondition {
-    return { condition, draws: new KeyedRandom(this.seed, `fault/${condition.name}/${this.from.id}→${this.to.id}`) };
+    const draws = new KeyedRandom(this.seed, `fault/${condition.name}/${this.from.id}→${this.to.id}`);
+    return { condition, draws, busyUntil: 0 };
   }
 }
 

@@ -335,6 +335,7 @@ export class Network {
     const { law } = link;
     const now = this.world.now;
     let bytesPerSecond = law.bytesPerSecond;
+    let queue: { busyUntil: Micros } = link;
     const from = link.from.index;
     const to = link.to.index;
     let latency = law.latency.sample(this.drawsOf(from, to, this.keys.first(from, to), index));
@@ -358,6 +359,7 @@ export class Network {
         if (affects(link, bent, disturbance, index)) latency += 1 + Math.floor(draws.next() * disturbance.window);
       } else if (disturbance.kind === 'bandwidth' && disturbance.bytesPerSecond < bytesPerSecond) {
         bytesPerSecond = disturbance.bytesPerSecond;
+        queue = bent;
         condition.effect.count++;
       } else if (disturbance.kind === 'shared-bandwidth') {
         latency += queueFor(disturbance.wire, now, sizeBytes);
@@ -365,8 +367,9 @@ export class Network {
       }
     }
     if (bytesPerSecond !== Infinity) {
-      link.busyUntil = Math.max(now, link.busyUntil) + Math.ceil((sizeBytes * 1_000_000) / bytesPerSecond);
-      latency += link.busyUntil - now;
+      const start = Math.max(now, link.busyUntil, queue.busyUntil);
+      queue.busyUntil = start + Math.ceil((sizeBytes * 1_000_000) / bytesPerSecond);
+      latency += queue.busyUntil - now;
     }
     return latency;
   }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
 import { defineActor, type NodeRef } from '../../sim/world/actor.ts';
 import { reject, type CallError } from '../../sim/world/call-error.ts';
@@ -128,6 +128,18 @@ describe('a datagram link', () => {
     expect(received().at).toEqual([2_000, 3_000, 4_000]);
   });
 
+  test.each([
+    ['a later fault', {}, true],
+    ['its own limit', { bytesPerSecond: 5_120_000 }, false],
+  ])('does not queue messages under %s behind those of an ended bandwidth fault', (_, options, isThrottledAgain) => {
+    const { world, received } = sending(3, 10_000, options);
+    between(world, { kind: 'bandwidth', bytesPerSecond: 1_024 }, 5_000, 15_000);
+    if (isThrottledAgain) between(world, { kind: 'bandwidth', bytesPerSecond: 5_120_000 }, 18_000, 25_000);
+    drive(world, s(1));
+    expect(received().got).toEqual([0, 2, 1]);
+    expect(received().at.slice(1)).toEqual([21_100, 511_000]);
+  });
+
   test('that is partitioned loses both new messages and those in flight', () => {
     const { world, received } = sending(10, 500, {});
     const effect = between(world, { kind: 'drop' }, 1_250, 3_100);
@@ -159,9 +171,9 @@ describe('a datagram link', () => {
 });
 
 describe('a stream', () => {
-  test('delivers in order, without gaps or duplicates, under any loss and partitions', () => {
+  test('delivers in order, without gaps or duplicates, under any loss and partitions', async () => {
     const cut = fc.record({ from: fc.integer({ min: 0, max: 400_000 }), length: fc.integer({ min: 1, max: 900_000 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(cut, { maxLength: 3 }),
         fc.double({ min: 0, max: 0.15, noNaN: true }),

@@ -137,8 +137,7 @@ export interface BandwidthOptions extends TimedOnLinks {
 
 /**
  * Throttles the bandwidth of links, so that messages wait in an unbounded queue. A message's size is its `sizeBytes`,
- * 512 by default. Messages still queued when the fault ends keep their delay, and on a link without its own limit,
- * later datagrams overtake them.
+ * 512 by default. Messages still queued when the fault ends keep their delay, and later datagrams overtake them.
  */
 export const bandwidth = (fault: BandwidthOptions): FaultOf<'bandwidth'> => plan('bandwidth', fault);
 
