@@ -9,7 +9,7 @@ import { SEARCH_STRATEGIES } from '../sim/search/strategies/strategy.ts';
 /** The options of `assertHolds`. Except for `scenario` and `params`, each is the flag of `orrery search` with that name. */
 export interface AssertHoldsOptions {
   /**
-   * The name of the scenario, if the file exports several. Only for a file.
+   * The name of the scenario, if the file exports several.
    * @defaultValue The file's only scenario.
    */
   readonly scenario?: string;
@@ -50,7 +50,7 @@ export interface AssertHoldsOptions {
    */
   readonly strategy?: SearchStrategy;
   /**
-   * The number of worker threads. The result does not depend on it. Only for a file.
+   * The largest number of worker threads. The result does not depend on it. A scenario object uses the test's thread.
    * @defaultValue The project's configuration, or the number of cores.
    */
   readonly jobs?: number;

@@ -2,9 +2,9 @@
  * Runs `orrery search` from a test: in a child process for a file, and in the test's process for a scenario object. Later calls
  * reuse the child process. The call is synchronous wherever that is possible.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative, sep } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { searchInProcess, planInProcess, type InProcessPlan } from '../harness/search/in-process.ts';
 import type { Outline, ReportStatus } from '../reports/model/report.ts';
@@ -12,22 +12,22 @@ import { searchName } from '../harness/search/plan-search.ts';
 import { terseSearchText } from '../reports/search/formats.ts';
 import { searchOutline } from '../reports/search/search-outline.ts';
 import { ConfigError, type Scenario } from '../sim/index.ts';
-import { withSlashes } from '../programs/os/base/host-paths.ts';
 import { inBuild } from '../programs/os/base/in-build.ts';
 import { searchesOf, type AssertHoldsOptions, type Settings } from './assert-holds-options.ts';
 import { checkRuntime } from '../sim/base/runtime.ts';
 import { isInOwnTurn } from '../sim/async/host-process.ts';
 import { blockingCalls } from '../sim/async/blocking-calls.ts';
+import { isInPackages, withSlashes } from '../programs/os/base/host-paths.ts';
+import { findKnownFile } from '../harness/load/known-path.ts';
+import { usedFilesList, type SearchResult } from '../harness/host/search-process.ts';
+import { followVitest, liftTestTimeout } from '../harness/host/vitest-worker.ts';
+import { coverInVitest, watchInVitest } from './vitest-results.ts';
 import { mustAwait } from './must-await.ts';
 import type { RelayRequest, SearchOutput } from './search-relay.ts';
 
 export type { AssertHoldsOptions };
 
-/** Why an option cannot apply to a scenario object. */
-const ONLY_FOR_FILES = {
-  scenario: 'it selects among the scenarios of a file',
-  jobs: "its search runs on the test's thread",
-} as const;
+followVitest();
 
 /** The statuses for which stdout explains the result. */
 const VERDICTS: Readonly<Partial<Record<ReportStatus, string>>> = {
@@ -37,8 +37,8 @@ const VERDICTS: Readonly<Partial<Record<ReportStatus, string>>> = {
 };
 
 /**
- * Searches a scenario for a failure, as `orrery search --bail` does. It takes a scenario object, or the path of a scenario
- * file, YAML design or Compose file. A relative path starts at the working directory. If the search passes, its warnings go
+ * Searches a scenario for a failure, as `orrery search --bail` does. It takes the path of a scenario file, YAML design
+ * or Compose file, or a scenario object. A relative path starts at the working directory. If the search passes, its warnings go
  * to `console.warn`. Import it from `orrery/test`, which does not load the runtimes of programs.
  *
  * For an object with async nodes, a call in a test returns a promise. Return or await it at once, or the test run fails. Every
@@ -53,6 +53,7 @@ export function assertHolds<T extends Scenario | string | URL>(
 export function assertHolds(scenario: Scenario | string | URL, options: AssertHoldsOptions = {}): Promise<void> | void {
   checkRuntime();
   const searches = searchesOf(options);
+  liftTestTimeout();
   const errorOf = errorsAtCall();
   const assertPassed = (lines: Failure): void => {
     if (lines !== undefined) throw errorOf(lines.join('\n').trimEnd());
@@ -86,15 +87,13 @@ const warningLines = (outline: Outline | undefined): readonly string[] =>
   (outline?.warnings ?? []).map(({ message }) => `warning: ${message}`);
 
 function planFor(scenario: Scenario, settings: Settings): InProcessPlan {
-  for (const [name, reason] of Object.entries(ONLY_FOR_FILES)) {
-    const value = settings[name as keyof typeof ONLY_FOR_FILES];
-    if (value !== undefined)
-      throw new ConfigError(`assertHolds.${name}`, value, `no value for a scenario object, because ${reason}`);
-  }
+  const { scenario: name = scenario.name, jobs: _, ...own } = settings;
+  if (name !== scenario.name)
+    throw new ConfigError('assertHolds.scenario', name, `the name of the scenario, ${scenario.name}`);
   const { timeout: eventTimeout = scenario.limits?.eventTimeout } = settings;
   return planInProcess(
     { ...scenario, limits: { ...scenario.limits, eventTimeout } },
-    { params: {}, out: 'orrery-report', ...settings },
+    { params: {}, out: 'orrery-report', ...own },
   );
 }
 
@@ -110,12 +109,24 @@ function searchObject(plan: InProcessPlan): Failure {
   return [headline, `seed ${entry.summary.seed}`, ...warningLines(outline), terseSearchText(entry), report];
 }
 
+const PLACE = /(?:^| )((?:\w:)?[/\\].*?):\d+:\d+: /gm;
+
+const isProjectFile = (path: string): boolean => !isInPackages(path) && existsSync(path) && statSync(path).isFile();
+
 function searchFile(file: string | URL, { scenario, ...settings }: Settings): Failure {
-  const target = `${pathOf(file)}${scenario === undefined ? '' : `#${scenario}`}`;
+  const path = pathOf(file);
+  const target = `${path}${scenario === undefined ? '' : `#${scenario}`}`;
   const command = inBuild('cli/orrery.js');
   if (command === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
   const argv = ['search', target, '--bail', '--no-color', ...flagsOf(settings)];
-  const { status, signal, stdout, stderr, outline } = runSearch(command, argv);
+  const { status, signal, stdout, stderr, outline, files = [], used } = runSearch(command, argv);
+  // A file that does not compile is in no bundle, and only the error has its path.
+  const broken = outline ? [] : Array.from(stderr.matchAll(PLACE), ([, one = '']) => one);
+  const own = path.replace(/#[^#]*$/, '');
+  watchInVitest(
+    [path, own, findKnownFile(own) ?? '', ...used, ...broken].map((one) => resolve(one)).filter(isProjectFile),
+  );
+  coverInVitest(files);
   if (status === 0) return void warningLines(outline).forEach((line) => console.warn(line));
   // An error of the command can follow its report.
   const verdict = outline && [1, 3, 5].includes(status ?? 0) ? VERDICTS[outline.status] : undefined;
@@ -135,14 +146,18 @@ const relay = blockingCalls<RelayRequest>('entries/search-relay', 'The search', 
 });
 
 /** The outline is absent if the command ended before its report. */
-function runSearch(command: string, argv: readonly string[]): SearchOutput & { readonly outline?: Outline } {
+function runSearch(
+  command: string,
+  argv: readonly string[],
+): SearchOutput & Partial<SearchResult> & { readonly used: readonly string[] } {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-'));
   const outlineFile = join(folder, 'outline.json');
   try {
     const env = { ...process.env, GITHUB_ACTIONS: '' };
     const output = relay({ command, argv, cwd: process.cwd(), env, outlineFile }) as SearchOutput;
-    if (!existsSync(outlineFile)) return output;
-    return { ...output, outline: JSON.parse(readFileSync(outlineFile, 'utf8')) as Outline };
+    const textOf = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
+    const result = JSON.parse(textOf(outlineFile) || '{}') as Partial<SearchResult>;
+    return { ...output, ...result, used: textOf(usedFilesList(outlineFile)).split('\n') };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import {
   nemesisOf,
@@ -41,8 +41,8 @@ describe('a run', () => {
     expect(toy({}, 'other').digest).not.toBe(toy().digest);
   });
 
-  test('is the same with and without recording, for any seed', () => {
-    fc.assert(
+  test('is the same with and without recording, for any seed', async () => {
+    await fc.assert(
       fc.property(fc.string({ minLength: 1, maxLength: 12 }), (seed) => {
         const options = { seed, params: { gap: '60ms' } };
         expect(run(toyScenario, { ...options, record: true }).digest).toBe(run(toyScenario, options).digest);
@@ -282,10 +282,10 @@ describe('a repro', () => {
     expect(() => parseRepro({ ...reproOf(toy()), status, violated })).toThrow(message);
   });
 
-  test('is rejected with the field name for any malformed value', () => {
+  test('is rejected with the field name for any malformed value', async () => {
     const good = JSON.parse(JSON.stringify(reproOf(toy()))) as Record<string, unknown>;
     const anything = fc.oneof(fc.jsonValue(), fc.constant(undefined));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...Object.keys(good), 'surplus'), anything, (field, value) => {
         try {
           parseRepro({ ...good, [field]: value });
@@ -336,8 +336,8 @@ describe('parameters', () => {
     );
   });
 
-  test('accept only values of their declared type and range', () => {
-    fc.assert(
+  test('accept only values of their declared type and range', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.constantFrom('n', 'x', 'on', 'd', 'mode'), fc.jsonValue()), (given) => {
         try {
           const { n, x } = readParams(specs, given);

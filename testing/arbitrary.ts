@@ -4,7 +4,7 @@
  * incompatible because some have private fields. This type therefore names no fast-check class.
  */
 
-/** Stands for fast-check's `Value`, `Stream` and `Random`, from any copy. */
+/** Stands for fast-check's `Value`, `Random` and iterators, from any copy. */
 // oxlint-disable-next-line typescript/no-explicit-any -- only `any` fits a class with private fields, wherever it stands
 type Theirs = any;
 

@@ -20,6 +20,7 @@ import { shrinksOf } from './shrinks.ts';
 import { resampled, steadier } from './steady-faults.ts';
 import { expectManyRuns } from './pass-warnings.ts';
 import { forAnySeed, stormSchedule, type StormSchedule } from './storm-schedule.ts';
+import { liftTestTimeout } from '../harness/host/vitest-worker.ts';
 
 const STRATEGIES = ['alternate', 'random', 'reactive', 'storm'] as const;
 
@@ -168,6 +169,7 @@ export class FaultSchedules extends fc.Arbitrary<FaultSchedule> {
   }
 
   override generate(random: fc.Random): fc.Value<FaultSchedule> {
+    liftTestTimeout();
     const { faults, ...context } = this.sample(random);
     return scheduleValue(faults, context);
   }
@@ -181,7 +183,7 @@ export class FaultSchedules extends fc.Arbitrary<FaultSchedule> {
     }
   }
 
-  override shrink(value: FaultSchedule, context: unknown): fc.Stream<fc.Value<FaultSchedule>> {
+  override shrink(value: FaultSchedule, context: unknown): IteratorObject<fc.Value<FaultSchedule>> {
     return shrinksOf(this.smaller(value, (context ?? {}) as Shrinking));
   }
 

@@ -15,8 +15,10 @@
  * @module orrery/testing
  */
 import { forwardSavedFunctions } from '../sim/world/host/forwarders.ts';
+import { followVitest } from '../harness/host/vitest-worker.ts';
 
 forwardSavedFunctions();
+followVitest();
 
 export type { Arbitrary } from './arbitrary.ts';
 export { expectRun } from './expect-run.ts';

@@ -1,5 +1,6 @@
-/** fast-check 4 needs its own class `Stream` for the smaller values of an arbitrary. Version 5 has none, and takes an iterator. */
+/** fast-check 5 takes an iterator for the smaller values of an arbitrary. Version 4, which Jest loads without our preset, needs its class `Stream`. */
 import * as fc from 'fast-check';
 
-export const shrinksOf = <T>(values: Generator<T>): fc.Stream<T> =>
-  'stream' in fc ? fc.stream(values) : (values as unknown as fc.Stream<T>);
+const { stream } = fc as { readonly stream?: <T>(values: Generator<T>) => IteratorObject<T> };
+
+export const shrinksOf = <T>(values: Generator<T>): IteratorObject<T> => stream?.(values) ?? values;

@@ -98,7 +98,7 @@ class Workloads extends fc.Arbitrary<readonly PlannedOperation[]> {
   override shrink(
     value: readonly PlannedOperation[],
     context: unknown,
-  ): fc.Stream<fc.Value<readonly PlannedOperation[]>> {
+  ): IteratorObject<fc.Value<readonly PlannedOperation[]>> {
     return shrinksOf(this.smaller(value, context));
   }
 

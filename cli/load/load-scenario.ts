@@ -29,6 +29,7 @@ import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
 import { inPackage } from '../../harness/host/package-paths.ts';
 import { ENTRY_POINTS, inFolder, entryPointPlugin, withEntryNames, withRunningEngine } from './entry-points.ts';
+import { noteUsedFiles } from '../host/caller.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';
@@ -168,6 +169,7 @@ export async function loadFile(path: string): Promise<LoadedScenario[]> {
   const design = isYamlFile(file) ? await readDesign(file, path) : undefined;
   const isData = design !== undefined && Object.keys(design.uses).length === 0;
   const { bundle, inputs } = isData ? { bundle: designBundle(design), inputs: [file] } : await bundleOf(file);
+  noteUsedFiles(inputs);
   const loaded = await loadBundle(await withAcceptedComment(bundle, file), path);
   return loaded.map((one) => ({ ...one, inputs: [...inputs, ...(one.inputs ?? [])] }));
 }
@@ -185,15 +187,15 @@ async function loadCompose(path: string): Promise<LoadedScenario[]> {
 export const importFile = async (path: string): Promise<unknown> =>
   importCode((await bundleOf(resolve(path))).bundle, path, new DataFiles(dirname(resolve(path))));
 
-/** Loads a bundle that `loadFile` has produced. */
-export async function loadBundle(bundle: string, path: string): Promise<LoadedScenario[]> {
+/** Loads a bundle that `loadFile` has produced. `executed` is the form of it that runs, which may count its lines. */
+export async function loadBundle(bundle: string, path: string, executed = bundle): Promise<LoadedScenario[]> {
   const file = resolve(path);
   const plain = withoutAcceptedComment(bundle);
   const json = designJsonIn(plain);
   const data = new DataFiles(dirname(file));
   const dropped: ActorWarning[] = [];
   const exported = await (json === undefined
-    ? importCode(bundle, path, data, dropped)
+    ? importCode(executed, path, data, dropped)
     : loading(path, () => scenarioOfJson(json)));
   const code =
     json === undefined ? await codeDigest(bundle, data) : textDigest(designJsonIn(digestedText(plain)) as string);

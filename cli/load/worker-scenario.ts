@@ -9,8 +9,13 @@ export interface ScenarioSource {
   readonly source?: { readonly bundle: string; readonly file: string };
 }
 
-export async function loadWorkerScenario({ source, scenario: name }: ScenarioSource): Promise<Scenario> {
-  const loaded = source === undefined ? await resolveScenarios([name]) : await loadBundle(source.bundle, source.file);
+/** `executed` is as for `loadBundle`. */
+export async function loadWorkerScenario(
+  { source, scenario: name }: ScenarioSource,
+  executed?: string,
+): Promise<Scenario> {
+  const loaded =
+    source === undefined ? await resolveScenarios([name]) : await loadBundle(source.bundle, source.file, executed);
   const one = loaded.find((candidate) => candidate.scenario.name === name);
   if (one === undefined) throw new ConfigError('scenario', name, 'the scenario that the command started with');
   return one.scenario;

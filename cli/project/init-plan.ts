@@ -181,16 +181,13 @@ function namesFor(
   return [`${stem}.orrery.${extension}`, `${stem}.test.${ofTest}`];
 }
 
-/** fast-check 5 is only an ES module, which Jest cannot load by default. */
-const FAST_CHECK: Readonly<Record<Runner, string>> = {
-  node: 'fast-check@5',
-  vitest: 'fast-check@5',
-  jest: 'fast-check@4',
-};
+/** fast-check 5 is only an ES module, which Jest loads only under our preset. */
+const fastCheckFor = (jest: CodePlan['jest']): string =>
+  jest === undefined || jest.preset ? 'fast-check@5' : 'fast-check@4';
 
 /** Returns the npm specifiers of the packages that the test needs, by package name. */
 const testDependencies = ({ starter, runner, typed, jest }: CodePlan): Readonly<Record<string, string>> => ({
-  ...(starter !== 'actor' || jest?.typed === false ? {} : { 'fast-check': FAST_CHECK[runner] }),
+  ...(starter !== 'actor' || jest?.typed === false ? {} : { 'fast-check': fastCheckFor(jest) }),
   ...(runner === 'node' ? {} : { [runner]: runner }),
   ...(jest?.typed === true && !jest.hasGlobals ? { '@jest/globals': '@jest/globals' } : {}),
   ...(runner === 'node' && typed ? { '@types/node': '@types/node' } : {}),

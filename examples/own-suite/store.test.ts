@@ -12,8 +12,8 @@ test('a search finds no failure of the store', () => {
   assertHolds('store.ts', { scenario: 'majority-store', schedules: 20 });
 });
 
-test('the store is linearizable and recovers under any faults', () => {
-  fc.assert(
+test('the store is linearizable and recovers under any faults', async () => {
+  await fc.assert(
     fc.property(faultSchedules(store), seeds(), (faults, seed) => {
       expect(() => run(store, { faults, seed })).toHold({ scenario: 'store.ts' });
     }),

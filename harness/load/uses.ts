@@ -1,5 +1,7 @@
 /** Compares the files and versions that runs have used. */
+import { dirname, resolve } from 'node:path';
 import { isDigest } from '../../reports/views/versions.ts';
+import type { LoadedScenario } from './loaded-scenario.ts';
 
 /** The digest of each file and the version of each server or runtime, by name. */
 export type Uses = Readonly<Record<string, string>>;
@@ -24,3 +26,9 @@ export const sharedWith = (uses: Uses, other: Uses): Uses =>
 /** Compares only the names that both sides have, because different runs of the same code can load different files. */
 export const conflictingUses = (a: Uses = {}, b: Uses = {}): readonly string[] =>
   changedUses(sharedWith(a, b), sharedWith(b, a));
+
+/** Returns the absolute paths of a scenario's inputs, and of the files among its uses. Other uses, such as versions, lead to no file. */
+export const filesOf = ({ file, folder, inputs = [] }: LoadedScenario, uses: Uses = {}): readonly string[] => [
+  ...inputs,
+  ...Object.keys(uses).map((name) => resolve(folder ?? dirname(file ?? ''), name)),
+];

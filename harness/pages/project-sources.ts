@@ -1,8 +1,14 @@
 /** Reads the source files that reports may show: those of the user's project, unless git ignores them, and no package's. */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, isAbsolute, relative, sep } from 'node:path';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { SourceReader } from '../../explain/reruns/handler-lines.ts';
+import type { FileCoverage } from '../../sim/search/coverage/line-coverage.ts';
+import { hostMask } from '../../sim/secrets/host-variables.ts';
+import { Mask } from '../../sim/secrets/mask.ts';
+import { textDigest } from '../../sim/trace/digest.ts';
+import { readText } from '../host/files.ts';
+import { secretsOfBundle, secretsOfFile } from '../load/secrets.ts';
 import { findUp } from '../host/find-up.ts';
 import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import { isIgnoredFile } from '../host/gitignore.ts';
@@ -38,4 +44,20 @@ export function projectSources({ file, folder }: Pick<LoadedScenario, 'file' | '
       return undefined;
     }
   };
+}
+
+/** Returns the masked texts of the files that have code that never ran. A file that has changed since the search is left out. */
+export function coveredSources(one: LoadedScenario, files: readonly FileCoverage[]): Record<string, string> {
+  const read = projectSources(one);
+  const sources: Record<string, string> = {};
+  const mask = new Mask().add(secretsOfBundle(one.bundle ?? ''));
+  for (const { file, digest, neverRan } of files) {
+    const path = resolve(dirname(one.file ?? ''), file);
+    if (neverRan.length === 0 || read?.(path) === undefined) continue;
+    const text = readText(path, 'scenario file');
+    const masked = hostMask().text(mask.add(secretsOfFile(path, text)).text(text));
+    // Masking a secret of several lines moves the later ones.
+    if (textDigest(text) === digest && masked.split('\n').length === text.split('\n').length) sources[file] = masked;
+  }
+  return sources;
 }

@@ -1,4 +1,5 @@
 /** Turns the summary of a search into its search file, and that into the entry for its reports. */
+import { coveredSources } from '../pages/project-sources.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
 import { runFields, runsOf, type SearchSummary } from '../../sim/search/results/summary.ts';
 import { countsIn } from '../../sim/search/trials/run-counter.ts';
@@ -103,6 +104,7 @@ export function entryOf(
       one === undefined ? [] : commandWith(example, one, file),
     ),
     isCompose: formatOf(one).isCompose === true,
+    ...(one && file.coverage.files && { sources: coveredSources(one, file.coverage.files) }),
     unexamined,
     extent: {
       ...(Number.isNaN(planned) ? {} : { planned }),

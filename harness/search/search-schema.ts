@@ -71,6 +71,14 @@ const actorWarning = v.object({
   message: v.string(),
 });
 
+const region = v.object({
+  name: v.string(),
+  from: count,
+  to: count,
+  lines: count,
+  span: v.tuple([count, count, count, count]),
+});
+
 export const coverage = v.object({
   schedules: count,
   virtualTime: count,
@@ -96,6 +104,11 @@ export const coverage = v.object({
     }),
   ),
   allowed: v.optional(counts),
+  handlers: v.optional(recordOf(counts)),
+  unsetOptions: v.optional(counts),
+  files: v.optional(
+    v.array(v.object({ file: v.string(), digest: v.string(), lines: count, neverRan: v.array(region) })),
+  ),
   unrepeatable: v.optional(count),
   intended: v.optional(recordOf(count)),
   ownSometimes: v.optional(recordOf(v.object({ runs: count, held: count }))),

@@ -65,6 +65,8 @@ export interface Section {
   /** The remarks that a search prints without `--verbose`. The default is all. */
   readonly terseRemarks?: readonly string[];
   readonly mark?: Status;
+  /** Whether a page with an overview shows it unfolded. */
+  readonly isOpen?: true;
   /** The anchor to which the overview links. */
   readonly id?: string;
   /** The URL of the section's own HTML report. */
@@ -82,6 +84,13 @@ export interface StepRow {
   readonly changes: readonly string[];
   /** The lines of code around `source`. */
   readonly excerpt?: Step['excerpt'];
+}
+
+/** A line of a source file. Its text is marked from the column `markedFrom`. */
+export interface SourceRow {
+  readonly number: number;
+  readonly text: string;
+  readonly markedFrom: number | undefined;
 }
 
 /** A row of the chart of tolerances. Positions are fractions of its axis. */
@@ -109,6 +118,7 @@ export type Block = {
   | { readonly style: 'text' | 'list' | 'caveats' | 'literals'; readonly lines: readonly string[] }
   | { readonly style: 'code'; readonly lines: readonly string[]; readonly intro?: string; readonly language?: string }
   | { readonly style: 'rows'; readonly rows: readonly Row[] }
+  | { readonly style: 'source'; readonly rows: readonly SourceRow[] }
   | { readonly style: 'steps'; readonly rows: readonly StepRow[] }
   | {
       readonly style: 'table';

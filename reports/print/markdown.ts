@@ -39,6 +39,12 @@ function blockText(block: Block): string {
       return block.lines.map(md).join('\n\n');
     case 'code':
       return `${block.intro ? `${md(label + block.intro)}:\n\n` : ''}${codeBlock(block.lines, block.language)}`;
+    case 'source': {
+      const lines = block.rows.map(
+        ({ number, text, markedFrom }) => `${markedFrom === undefined ? ' ' : '>'} ${number} | ${text}`,
+      );
+      return `${md(block.label ?? '')}\n\n${codeBlock(lines)}`;
+    }
     case 'rows':
       return codeBlock(block.rows.map(([name, text]) => `${name.padEnd(8)} ${text}`));
     case 'steps':

@@ -6,7 +6,14 @@ import { html, isolated, type Markup } from '../base/markup.ts';
 import { PLAIN } from '../base/paint.ts';
 import { documentOf } from '../html/document.ts';
 import { statusMark } from '../html/status-mark.ts';
-import { documentSections, markOfStatus, type Block, type Report, type Section } from '../model/report.ts';
+import {
+  documentSections,
+  markOfStatus,
+  type Block,
+  type Report,
+  type Section,
+  type SourceRow,
+} from '../model/report.ts';
 import { warningsSuffix } from '../views/outcome.ts';
 import { curveMarkup } from './curve.ts';
 import { gridMarkup, LOCAL_FILE, overviewMarkup } from './overview.ts';
@@ -26,6 +33,14 @@ const anchoredRow = ([first = '', ...cells]: readonly string[], id = ''): Markup
     <td><code>${isolated(cells.at(-1) ?? '')}</code></td>
   </tr>`;
 
+function sourceRow({ number, text, markedFrom }: SourceRow, i: number, rows: readonly SourceRow[]): Markup {
+  const isAfterGap = i > 0 && rows[i - 1]?.number !== number - 1;
+  const marked = markedFrom !== undefined && html`<mark>${text.slice(markedFrom)}</mark>`;
+  return html`<code data-line="${number}" ${isAfterGap && html`class="after-gap"`}
+    >${text.slice(0, markedFrom)}${marked}</code
+  >`;
+}
+
 function blockMarkup(block: Block): Markup | readonly Markup[] {
   const label = block.label ? html`<span class="quiet">${block.label}:</span> ` : '';
   switch (block.style) {
@@ -35,6 +50,9 @@ function blockMarkup(block: Block): Markup | readonly Markup[] {
       return block.lines.map((line) => html`<p>${label}<code>${isolated(line)}</code></p>`);
     case 'code':
       return html`${block.intro && html`<p>${label}${isolated(block.intro)}:</p>`}${codeMarkup(block.lines)}`;
+    case 'source':
+      return html`<h3>${isolated(block.label ?? '')}</h3>
+        <pre class="listing">${block.rows.map(sourceRow)}</pre>`;
     case 'steps':
       return codeMarkup(stepLines(block.rows, PLAIN, Infinity));
     case 'rows':
@@ -75,8 +93,8 @@ function sectionMarkup(section: Section, i: number, isFolded: boolean): Markup {
 }
 
 /** A page with an overview opens on one screen. It never folds warnings, or the totals that qualify a result other than a failure. */
-function startsFolded({ kind, mark }: Section, { overview, outline }: Report): boolean {
-  if (overview === undefined || kind === 'warnings') return false;
+function startsFolded({ kind, mark, isOpen }: Section, { overview, outline }: Report): boolean {
+  if (overview === undefined || kind === 'warnings' || isOpen) return false;
   return kind === 'totals' ? outline.status === 'failed' : kind !== 'other' || mark !== 'violated';
 }
 

@@ -8,6 +8,8 @@ import { counted } from '../../explain/base/quantity.ts';
 import { faultNoun, targetText } from './finding-text.ts';
 
 const NOT_RUNNING: ReadonlySet<string> = new Set(['crashed', 'restarting', 'gone', 'ended']);
+/** The other families affect custom nodes only through an API, such as a disk. The lines that never ran show those gaps. */
+const AFFECT_ANY_CODE: ReadonlySet<string> = new Set(['crash', 'pause', 'partition']);
 /** The room for named gaps in the line of the terminal, in characters. */
 const LINE_WIDTH = 48;
 
@@ -27,7 +29,8 @@ interface Gap {
 function gapsOf({ gaps, strategy, coverage, components = {} }: SearchSummary): readonly Gap[] {
   // A systematic search is measured by its calls.
   if (strategy === 'systematic') return [];
-  const running = gaps.cells.filter(({ phase }) => !NOT_RUNNING.has(phase));
+  const matters = (family: string): boolean => coverage.handlers === undefined || AFFECT_ANY_CODE.has(family);
+  const running = gaps.cells.filter(({ family, phase }) => !NOT_RUNNING.has(phase) && matters(family));
   return [...groupBy(running, ({ family, role }) => `${family} ${role}`).values()].flatMap((cells) => {
     const { family, role } = cells[0] as UnexercisedCell;
     const observed = Object.keys(coverage.phases[role] ?? {}).filter((phase) => !NOT_RUNNING.has(phase));

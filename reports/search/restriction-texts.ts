@@ -7,7 +7,7 @@ const SPARED_CLIENTS =
   'no crash faults on role client by default: use another role, or list its faults in nemesis.limits.roles';
 
 /** Returns nothing for a scenario without restrictions, and for a search file from before release 0.3.0. */
-export function excludedFaults({ restrictions }: SearchSummary): Warning[] {
+export function excludedFaults({ restrictions }: SearchSummary, withDefaults = true): Warning[] {
   if (restrictions === undefined) return [];
   const {
     unclaimedProfiles,
@@ -24,7 +24,7 @@ export function excludedFaults({ restrictions }: SearchSummary): Warning[] {
       excluded(`${faults} faults removed from`, 'profile', profiles),
     ),
     ...grouped(exemptRoles).flatMap(([faults, roles]) => excluded(`no ${faults} faults on`, 'role', roles)),
-    ...(restrictions.sparesClients ? [untested('excluded', 'client', SPARED_CLIENTS)] : []),
+    ...(restrictions.sparesClients && withDefaults ? [untested('excluded', 'client', SPARED_CLIENTS)] : []),
     ...excluded('no bad version with', 'effect', effects),
     ...excluded('no faults on', 'node', sparedNodes),
     ...(keepsNodesUp ? [untested('excluded', '', 'no fault that takes a node down (maxConcurrentDown is 0)')] : []),

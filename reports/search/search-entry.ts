@@ -34,6 +34,8 @@ export interface SearchEntry {
   readonly isForTest?: boolean | undefined;
   /** @internal Whether the search was merged from files. No opening line has its seed then, so each finding shows its own. */
   readonly isMerged?: boolean | undefined;
+  /** @internal The texts of the files in `summary.coverage.files`, as far as a report may show them. */
+  readonly sources?: Readonly<Record<string, string>>;
   /** How much of the planned search ran. Absent if that is unknown. */
   readonly extent?: SearchExtent;
   /** The parameters that differ from their defaults, as the user typed them. */

@@ -7,6 +7,7 @@ import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import { untested, type Outline, type ReportStatus } from '../model/report.ts';
 import { oldReproWarning, unchangedCodeText } from '../model/old-repros.ts';
 import { reviewed } from '../model/warning-sections.ts';
+import { untestedCode } from './code-evidence.ts';
 import { untestedCalls } from './call-texts.ts';
 import { experimentFailures, experimentWarnings, gapWarnings } from './experiment-texts.ts';
 import { exploredFindings, exploredProblems, isAccepted, isGap } from './explored-problems.ts';
@@ -165,6 +166,7 @@ export function searchOutline(entry: SearchEntry): Outline {
         routes.flatMap(({ route, reason }) => (reason === undefined ? [] : untested('never-succeeded', route, reason))),
       ),
       ...untestedCalls(coverage.calls ?? []),
+      ...(status === 'failed' ? [] : untestedCode(summary)),
       ...untestedFaults(summary),
       ...excludedFaults(summary),
       ...(summary.tolerances ? untestedTolerances(summary.tolerances) : assumptionWarnings(summary)),

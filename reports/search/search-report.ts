@@ -22,6 +22,7 @@ import type { CheckRow } from '../model/overview.ts';
 import { acceptanceSection, searchGapBlock, warningSection } from '../model/warning-sections.ts';
 import { failedRouteLines, rejectionNotes, sessionsHeadline } from '../summary/sessions.ts';
 import { firstLines, joinedBlock, truncatedList } from './brief-lists.ts';
+import { evidenceBlocks, sourceSection } from './code-evidence.ts';
 import { callSection } from './call-texts.ts';
 import { experimentCounts, experimentFailures, untestedTexts } from './experiment-texts.ts';
 import { explorationSections, exploredFindings } from './explored-problems.ts';
@@ -81,6 +82,7 @@ export function searchReport(entry: SearchEntry): Report {
       ...experimentSections(summary),
       ...outageSections(summary),
       ...totalSections(entry, outline, overview.checks),
+      sourceSection(entry),
       ...coverageSections(summary),
       runSection(summary),
     ],
@@ -163,11 +165,11 @@ function experimentSections(summary: SearchSummary): readonly Section[] {
 }
 
 /** Says briefly what a search has left out, apart from its coverage gaps and the faults that its scenario excludes. */
-function untestedLine(summary: SearchSummary): readonly string[] {
+function untestedLine(summary: SearchSummary, hasEvidence: boolean): readonly string[] {
   const sparesAll = Object.values(summary.reach ?? {}).every(({ length }) => length === 0);
   const kinds = Object.entries({
     'any fault, because every node is spared': sparesAll ? (summary.restrictions?.sparedNodes ?? []) : [],
-    'crashes of the role client': summary.restrictions?.sparesClients ? ['client'] : [],
+    'crashes of the role client': summary.restrictions?.sparesClients && !hasEvidence ? ['client'] : [],
     'faults unlike those of the repros': (!summary.isExercise && summary.from) || [],
     'SLOs in total outages': summary.coverage.reasons?.filter(({ code }) => code === 'total-outage') ?? [],
     'checks in some schedules': [...notEvaluatedTexts(summary), ...(summary.coverage.reasons ?? [])],
@@ -213,9 +215,10 @@ function failureBlocks(
 function gapBlocks(summary: SearchSummary, status: ReportStatus): readonly Block[] {
   const reasons = noVerdictBlocks(undecidedReasons(summary));
   const notEvaluated = joinedBlock('not evaluated', notEvaluatedTexts(summary));
+  const hasEvidence = status === 'passed' && summary.coverage.handlers !== undefined;
   const excluded = listBlock(
     'scenario limits',
-    excludedFaults(summary).map(({ message }) => message),
+    excludedFaults(summary, !hasEvidence).map(({ message }) => message),
   );
   // The limits of a scenario qualify a pass, but not a failure.
   const limits = status === 'failed' ? verboseOnly(excluded) : excluded;
@@ -224,12 +227,13 @@ function gapBlocks(summary: SearchSummary, status: ReportStatus): readonly Block
     return [...reasons, limits, verboseOnly(listBlock(label, [], gapLine(summary))), notEvaluated];
   }
   const inDocuments = (block: Block): Block => ({ ...block, brief: [] });
-  const untested = untestedLine(summary);
+  const untested = untestedLine(summary, hasEvidence);
   return [
     ...reasons.map(inDocuments),
     status === 'passed' ? limits : inDocuments(limits),
     inDocuments(notEvaluated),
-    { ...listBlock('not tested', [], [...untested, ...gapLine(summary)]), terse: untested },
+    { ...listBlock('not tested', [], [...untested, ...(hasEvidence ? [] : gapLine(summary))]), terse: untested },
+    ...(hasEvidence ? evidenceBlocks(summary) : []),
   ];
 }
 

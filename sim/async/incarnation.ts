@@ -2,6 +2,7 @@
 import { SimulationError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isObject } from '../base/objects.ts';
+import { isPlainRecord } from '../base/values/kinds.ts';
 import { ms, NEVER, type Duration, type Micros } from '../base/time.ts';
 import type { Flow, NodeRef } from '../world/actor.ts';
 import { DEFAULT_SIZE_BYTES } from '../world/call.ts';
@@ -148,6 +149,10 @@ export class Incarnation {
     this.loop.check(checkListener, listener, 'the handler of node.listen');
     if (!this.loop.admits('listens')) return;
     this.listener = listener;
+    // The functions of a class instance need not be meant as handlers.
+    if (isObject(listener) && isPlainRecord(listener))
+      for (const [message, handler] of Object.entries(listener))
+        if (typeof handler === 'function') this.node.guard?.listened.add(message);
     this.inContext = this.loop.turns.contexts.capture();
     this.listenSite = this.loop.site();
     for (const gate of this.waiting.splice(0)) this.node.world.later(this.node, () => gate.succeed(undefined));

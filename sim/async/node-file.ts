@@ -2,6 +2,7 @@
  * Compiles a node's file and its imports into one function, which each boot calls. The node therefore has its own modules and
  * globals, and a crash loses their variables. A thread compiles each file once.
  */
+import type { SourceMapPayload } from 'node:module';
 import type * as Esbuild from 'esbuild';
 import { valueAt } from '../base/collections.ts';
 import { ConfigError, SetUpError } from '../base/errors.ts';
@@ -18,7 +19,7 @@ import type { NodeLoop } from './node-loop.ts';
 import { scoped, type FurtherGlobals, type Scoped } from './own-globals.ts';
 
 type Main = (node: AsyncNode, config: unknown) => unknown;
-type Evaluate = (module: { exports: unknown }, require: (id: string) => unknown) => void;
+type Evaluate = (module: { exports: unknown }, require: (id: string) => unknown, count: unknown) => void;
 
 /** The option that names the file. */
 export interface FileOrigin {
@@ -39,8 +40,26 @@ interface Compiled {
   readonly code: string;
 }
 
+/** The variable in which counted code finds `Instrumenter.count`. */
+export const COUNTER = 'orrery$ran';
+
+interface Mapped {
+  readonly code: string;
+  readonly map: { readonly sources: readonly string[]; readonly mappings: string };
+}
+
+/** Counts the lines that run. */
+interface Instrumenter {
+  instrument(code: string, map: Mapped['map'], folder: string): Mapped;
+  readonly count: (number: number) => void;
+}
+
 const compiled = new Map<string, Compiled>();
 let bundles = 0;
+let instrumenter: Instrumenter | undefined;
+
+/** Applies to the files that this thread compiles from now on. */
+export const instrumentNodeFiles = (given: Instrumenter | undefined): void => void (instrumenter = given);
 
 /** Compiles the files that `build` needs again, and returns the paths of their sources. */
 export function recompiledBy(build: () => void): string[] {
@@ -183,18 +202,21 @@ function compile(file: string, origin: FileOrigin): Compiled {
   const { outputFiles, metafile } = bundle(file, origin);
   const [map, code] = outputFiles.map(({ text }) => text) as [string, string];
   const name = `bundle:${++bundles}`;
-  const sourceMap = new (builtIn('node:module').SourceMap)(JSON.parse(map));
+  const plain: Mapped = { code, map: JSON.parse(map) };
+  const counted = instrumenter?.instrument(code, plain.map, dirname(file)) ?? plain;
+  const count = instrumenter?.count;
+  const sourceMap = new (builtIn('node:module').SourceMap)(counted.map as SourceMapPayload);
   mapBundle(name, (line, column) => {
     const entry = sourceMap.findEntry(line - 1, column - 1);
     if (!('originalSource' in entry)) return undefined;
     const { originalSource, originalLine } = entry;
     return { file: `/${originalSource}`, line: originalLine + 1, path: resolve(dirname(file), originalSource) };
   });
-  const body = withFileVariables(code, dirname(file), metafile.inputs);
+  const body = withFileVariables(counted.code, dirname(file), metafile.inputs);
   // An indirect `eval` uses the globals of this module, which under Jest are the test's.
   // oxlint-disable-next-line no-eval -- `node:vm` would use the globals of the main realm.
   const evaluate = (0, eval)(
-    `${scoped(`function (module, require) {${body}\n}`)}\n//# sourceURL=${name}`,
+    `${scoped(`function (module, require, ${COUNTER}) {${body}\n}`)}\n//# sourceURL=${name}`,
   ) as Scoped<Evaluate>;
   const require = requireOf(file, origin);
   const own = Object.keys(metafile.inputs).filter((path) => !/node_modules|^\(disabled\)|^</.test(path));
@@ -202,7 +224,7 @@ function compile(file: string, origin: FileOrigin): Compiled {
   const digests = new Map(paths.map((path) => [path, textDigest(builtIn('node:fs').readFileSync(path, 'utf8'))]));
   const load = (loop: NodeLoop, globals?: FurtherGlobals): Main => {
     const module = { exports: {} };
-    loop.turns.globals.enter(evaluate, globals)(module, require(new BootModules()));
+    loop.turns.globals.enter(evaluate, globals)(module, require(new BootModules()), count);
     const main: unknown = Reflect.get(module.exports, 'default') ?? module.exports;
     if (typeof main === 'function' && !isGenerator(main) && !/^class\b/.test(String(main))) return main as Main;
     const expected = `a file with a function as its default export: export default async (${parameter}) => { … }`;

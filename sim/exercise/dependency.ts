@@ -147,6 +147,9 @@ export class Dependency {
     const count = spans.length + 1;
     if (count === 2) journal.relabel(spans[0] as number, `${ordinal(1)} ${name}`);
     stage.uses++;
+    const { synchronous, callback, fails } = this.options;
+    if (synchronous === undefined && (callback || fails !== false))
+      journal.loop.node.world.guards.unsetOptions.add('synchronous');
     const label = count === 1 ? name : `${ordinal(count)} ${name}`;
     const began = journal.events.length;
     const span = journal.begin({ kind: 'fake', label }, 'starts', journal.caller());

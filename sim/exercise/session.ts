@@ -124,6 +124,8 @@ export class Session {
     if (this.settings.clockSteps !== undefined) workload.stepClock(this.settings.clockSteps);
     await workload.run();
     await this.calmDown();
+    const { clock, world } = journal.loop.node;
+    if (this.settings.clockSteps === undefined && clock.wasRead) world.guards.unsetOptions.add('clockSteps');
     const hasSettled = await this.settle();
     if (hasSettled) {
       await closing.finish(() => this.patience());

@@ -5,6 +5,7 @@ import { setUpWarnings } from '../check/core/set-up-problems.ts';
 import type { World } from '../world/world.ts';
 import type { RunResult } from './result.ts';
 import type { Scenario } from './scenario.ts';
+import { keepCodeUsage } from './code-usage.ts';
 import { keepVacuity } from './vacuity.ts';
 
 /** Returns the warnings about the scenario itself. */
@@ -21,6 +22,7 @@ export function warningsOf(world: World): Warning[] {
 
 export function withActorWarnings(result: RunResult, world: World): RunResult {
   keepVacuity(result, world);
+  keepCodeUsage(result, world);
   const actorWarnings = world.guards.warnings();
   return actorWarnings.length === 0 ? result : { ...result, actorWarnings };
 }

@@ -136,9 +136,12 @@ function handle(world: World, index: number, kind: number, message: number, payl
   call?.to.callObserver?.('arrived', call, world.now);
   call?.to.connections?.reuse(call);
   let body = call === undefined ? payload : call.payload;
-  // A duplicate has the same payload as its original, which a custom actor may have changed.
-  const receiver = world.network.duplicated > 0 ? world.nodes[index] : undefined;
-  if (receiver?.guard !== undefined) body = world.guards.copyFor(receiver, body);
+  const receiver = world.guards.hasCustomActors ? world.nodes[index] : undefined;
+  if (receiver?.guard !== undefined) {
+    receiver.guard.received[message] = true;
+    // A duplicate has the same payload as its original, which a custom actor may have changed.
+    if (world.network.duplicated > 0) body = world.guards.copyFor(receiver, body);
+  }
   const { steps, flows } = columns.actors[index] as CompiledActor;
   const step = steps[message];
   if (step !== undefined) {

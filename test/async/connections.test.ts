@@ -1,6 +1,6 @@
 /** Connections keep their order, and break as streams do. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   connectionReset,
   crash,

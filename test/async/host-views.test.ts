@@ -3,7 +3,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import os from 'node:os';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BootModules } from '../../sim/async/boot-modules.ts';
 import { separateGlobals, watchGlobals, watchProperties } from '../../sim/async/changed-globals.ts';
 import { withModuleCache } from '../../sim/async/host-process.ts';
@@ -29,9 +29,9 @@ const look = (object) => [
   KEYS.map((key) => [key in object, object[key], Object.hasOwn(object, key)]),
 ];
 
-test('a view behaves like a copy of the object, and neither that nor another view changes', () => {
+test('a view behaves like a copy of the object, and neither that nor another view changes', async () => {
   const steps = fc.array(fc.tuple(fc.constantFrom(...CHANGES), fc.constantFrom(...KEYS), fc.nat()));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const shared = new SharedObject(undefined, 'object', newBase());
       const [view, other] = [1, 2].map(() => shared.view(Object.create(null)));

@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import * as timers from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pause } from '../../sim/index.ts';
 import { notesOf, now, play, sleep } from './play.ts';
 

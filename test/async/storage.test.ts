@@ -1,6 +1,6 @@
 /** Crashes, and the storage that survives them. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crash, diskFull, fsyncFail, kill, nemesisOf, tornWrite } from '../../sim/index.ts';
 import { notesOf, now, scenarioOf, sleep } from './play.ts';
 

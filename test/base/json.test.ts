@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalJson } from '../../sim/base/values/json.ts';
 import { copyOf } from '../../sim/base/values/copy-of.ts';
 
@@ -32,8 +32,10 @@ const jsonValue = fc.letrec<{ value: unknown }>((tie) => ({
 })).value;
 
 describe('canonical JSON', () => {
-  test('is JSON with its keys sorted', () => {
-    fc.assert(fc.property(jsonValue, (value) => expect(canonicalJson(value)).toBe(JSON.stringify(sorted(value)))));
+  test('is JSON with its keys sorted', async () => {
+    await fc.assert(
+      fc.property(jsonValue, (value) => expect(canonicalJson(value)).toBe(JSON.stringify(sorted(value)))),
+    );
   });
 
   test('does not depend on field order, at any depth', () => {
@@ -112,14 +114,14 @@ function spoil(value: unknown, done = new Set<unknown>()): void {
 }
 
 describe('a deep copy', () => {
-  test('equals the original, with its fields in the same order @slow', () => {
+  test('equals the original, with its fields in the same order @slow', async () => {
     const text = (value: unknown): string =>
       inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
-    fc.assert(fc.property(plainData, (value) => expect(text(copyOf(value))).toBe(text(value))));
+    await fc.assert(fc.property(plainData, (value) => expect(text(copyOf(value))).toBe(text(value))));
   });
 
-  test('shares no mutable data with the original', () => {
-    fc.assert(
+  test('shares no mutable data with the original', async () => {
+    await fc.assert(
       fc.property(plainData, fc.boolean(), (value, isCopySpoilt) => {
         const copy = copyOf(value);
         const before = canonicalJson(value);

@@ -3,7 +3,7 @@ import { createSecretKey } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { runInThisContext } from 'node:vm';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { comparableJson, UnreadableValue } from '../../sim/base/values/comparable.ts';
 import { Copier } from '../../sim/base/values/copier.ts';
 import { Snapshots } from '../../sim/base/values/snapshots.ts';
@@ -35,8 +35,8 @@ const shown = (value) => new Snapshots({ guards: { isObserving: false }, isOmitt
 // Under Jest, a clone has the classes of another realm.
 const clone = runInThisContext('structuredClone');
 
-test('a copy is what structuredClone makes', () => {
-  fc.assert(
+test('a copy is what structuredClone makes', async () => {
+  await fc.assert(
     fc.property(
       values,
       (value) => isDeepStrictEqual(copy(value), value) && isDeepStrictEqual(clone(copy(value)), clone(value)),
@@ -45,9 +45,9 @@ test('a copy is what structuredClone makes', () => {
   );
 });
 
-test('values are equal for a check just if they are deeply equal', () => {
+test('values are equal for a check just if they are deeply equal', async () => {
   let equal = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(values, values, (a, b) => {
       equal += Number(isDeepStrictEqual(a, b));
       return isEqual(a, b) === isDeepStrictEqual(a, b) && isEqual(a, clone(a));

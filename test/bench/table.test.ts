@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { contest } from '../../bench/base/contest.ts';
 import { TypedHeap } from '../../bench/reference/typed-heap.ts';
 import { growthTable } from '../../bench/growth-table.ts';
@@ -25,8 +25,8 @@ describe('statistics', () => {
     expect(() => median([])).toThrow(RangeError);
   });
 
-  test('half of the values lie on either side of the median, and all lie within the spread', () => {
-    fc.assert(
+  test('half of the values lie on either side of the median, and all lie within the spread', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer(), { minLength: 1 }), (values) => {
         const { median: middle, min, max } = spreadOf(values);
         expect(values.filter((value) => value < middle).length).toBeLessThanOrEqual(values.length / 2);
@@ -175,8 +175,8 @@ describe('what the engine is measured against', () => {
     fc.constant('pop' as const),
   );
 
-  test('the reference loop runs events in the order of a sorted list, cancelled ones left out @slow', () => {
-    fc.assert(
+  test('the reference loop runs events in the order of a sorted list, cancelled ones left out @slow', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const typed = new TypedHeap(64);
         const handles: number[] = [];

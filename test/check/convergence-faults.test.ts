@@ -1,6 +1,6 @@
 /** Tests when faults and open operations excuse replicas that have not converged. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Contacts, ReplicaFaults } from '../../sim/check/consistency/replica-faults.ts';
 import { ConfigError, converges, crash, partition } from '../../sim/index.ts';
 
@@ -87,7 +87,7 @@ test('reading the states may fail only while a node is down permanently', () => 
   expect(() => outcomeOf([], {}, { states: () => [null] })).toThrow(ConfigError);
 });
 
-test('a difference is overdue after enough consecutive microseconds without a fault', () => {
+test('a difference is overdue after enough consecutive microseconds without a fault', async () => {
   const period = (most) => fc.tuple(fc.nat(12), fc.nat(most)).map(([at, extra]) => ({ at, until: at + extra + 1 }));
   const periods = fc.array(period(3), { maxLength: 3 });
   const property = fc.property(periods, period(12), fc.integer({ min: 1, max: 4 }), (faults, { at, until }, within) => {
@@ -101,7 +101,7 @@ test('a difference is overdue after enough consecutive microseconds without a fa
     const subject = new ReplicaFaults(view, new Contacts(view), { replicas: ['a', 'b'] });
     return subject.overdueAt({ nodes: ['a', 'b'], from: at, until }, within) === expected;
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test.each([

@@ -3,7 +3,7 @@
  * that violate only that one.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   atomicCommitInvariants,
   ringInvariants,
@@ -357,9 +357,9 @@ describe('sagas', () => {
     expect(judge(effects, outcome)).toMatchObject({ status: 'violated', message: expect.stringMatching(message) });
   });
 
-  test('of all short sequences of effects, exactly the fully compensated prefixes are valid', () => {
+  test('of all short sequences of effects, exactly the fully compensated prefixes are valid', async () => {
     const words = [...steps, ...steps.map((step) => `-${step}`)];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...words), { maxLength: 6 }), (effects) => {
         const done = effects.filter((text) => !text.startsWith('-'));
         const right = [

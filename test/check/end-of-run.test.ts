@@ -1,6 +1,6 @@
 /** Tests the checks that compare the final state of a run with its history. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { reportRead, StateUnavailable } from '../../sim/check/final-state.ts';
 import * as sim from '../../sim/index.ts';
 import { load, verdictOf, viewOf } from './scripted-requests.ts';
@@ -45,7 +45,7 @@ describe('finalState', () => {
   });
 });
 
-test('a missing effect is lost only if the backlog is readable and does not have it', () => {
+test('a missing effect is lost only if the backlog is readable and does not have it', async () => {
   const item = fc.record({ effects: fc.constantFrom(0, 0, 1, 1, 1, 2), isQueued: fc.boolean() });
   const property = fc.property(fc.array(item, { maxLength: 3 }), fc.boolean(), (items, isReadable) => {
     const ids = items.map((_, i) => String(i));
@@ -63,7 +63,7 @@ test('a missing effect is lost only if the backlog is readable and does not have
       expect(verdict.pending ?? 0).toBe(isReadable && !isWrong ? open.length : 0);
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('an effect in a run without operations violates exactlyOnce', () => {

@@ -1,6 +1,6 @@
 /** Tests the limits of the protocol invariants: crashes, restarts, snapshots and exact deadlines. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ArrayLogView, LogTrie, TrackedLog } from '../../sim/check/invariants/log-trie.ts';
 import * as checks from '../../sim/index.ts';
 import { Stage } from './stage.ts';
@@ -55,7 +55,7 @@ test('a key may move to the second of two members that join together', () => {
   expect(codesOf(stage.set('n1', ring(['a'], 'a')).set('n1', ring(['a', 'b', 'c'], 'c')))).toEqual([]);
 });
 
-test('the wait of a participant counts from the latest of its vote, the healing and both restarts', () => {
+test('the wait of a participant counts from the latest of its vote, the healing and both restarts', async () => {
   const time = fc.integer({ min: 1, max: 5 });
   const property = fc.property(time, time, time, time, time, fc.boolean(), (vote, healedAt, a, b, maxWait, isUp) => {
     const stage = new Stage(checks.atomicCommitInvariants({ view, maxWait }), { healedAt, end: 8 });
@@ -70,7 +70,7 @@ test('the wait of a participant counts from the latest of its vote, the healing 
     const isLate = isUp && [vote, healedAt, a, b].every((at) => at + maxWait < 8);
     expect(codesOf(stage)).toEqual(isLate ? ['blocked-participant'] : []);
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 describe('SWIM accuracy', () => {

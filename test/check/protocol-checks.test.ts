@@ -3,7 +3,7 @@
  * must accept.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   atMostOneActingHolder,
   disjointQuorums,
@@ -58,12 +58,12 @@ const judge = (check: Check, operations: readonly Operation[]): Verdict => check
 describe('no acknowledged write is lost', () => {
   const survivors = (...values: unknown[]) => noAcknowledgedWriteLost({ survivors: () => values });
 
-  test('always balances its counts: acknowledged = survivors − unacknowledged + lost', () => {
+  test('always balances its counts: acknowledged = survivors − unacknowledged + lost', async () => {
     const fates = fc.array(
       fc.record({ outcome: fc.constantFrom<Outcome>('ok', 'fail', 'info', 'pending'), survives: fc.boolean() }),
       { maxLength: 30 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fates, (writes) => {
         const operations = writes.map(({ outcome }, i) => operation(i, 'write', i, outcome));
         const verdict = judge(survivors(...writes.flatMap(({ survives }, i) => (survives ? [i] : []))), operations);
@@ -218,8 +218,8 @@ describe('at most one holder acts', () => {
     return work.finish();
   };
 
-  test('is violated exactly when a token follows a higher one', () => {
-    fc.assert(
+  test('is violated exactly when a token follows a higher one', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 8 }), (tokens) => {
         const falls = tokens.some((token, i) => i > 0 && token < (tokens[i - 1] as number));
         expect(judged(tokens).status).toBe(falls ? 'violated' : 'held');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { followRecoveries } from '../../sim/check/client-recovery.ts';
 import { OutageMeter } from '../../sim/check/longest-outage.ts';
 import { Deficit } from '../../sim/check/recovery-deficit.ts';
@@ -99,7 +99,7 @@ describe('the recovery of a client', () => {
     expect(recoveriesOf(sorted)).toMatchObject([{ status }]);
   });
 
-  test('is the same for a stream as for a stored history, even with delayed and unsent requests', () => {
+  test('is the same for a stream as for a stored history, even with delayed and unsent requests', async () => {
     const second = fc.integer({ min: 9, max: 25 });
     const property = fc.property(second, fc.boolean(), fc.boolean(), (until, isDelayed, hasUnsent) => {
       const requests = load(32, 10, (at, i) => ({
@@ -116,7 +116,7 @@ describe('the recovery of a client', () => {
       expect(stored.map(({ timeUs }) => timeUs)).toEqual([lastFailure - s(8), 0]);
       expect(recoveriesOf(requests, { neverBegun, follow })).toEqual(stored);
     });
-    fc.assert(property, {
+    await fc.assert(property, {
       numRuns: 8,
       examples: [
         [9, true, false],

@@ -3,7 +3,7 @@
  * that violate only that one.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   chainInvariants,
   paxosInvariants,
@@ -173,12 +173,12 @@ describe('Paxos', () => {
   };
   const steps = fc.array(fc.tuple(fc.nat(2), fc.nat(2), fc.nat(2)), { minLength: 1, maxLength: 12 });
 
-  test('holds in any order of ballots if proposers adopt accepted values, and is violated if they do not', () => {
-    fc.assert(
+  test('holds in any order of ballots if proposers adopt accepted values, and is violated if they do not', async () => {
+    await fc.assert(
       fc.property(steps, (drawn) => expect(randomPaxos(drawn, true)).toEqual([])),
       { numRuns: 300 },
     );
-    const broken = fc.sample(steps, { numRuns: 200, seed: 1 }).flatMap((drawn) => randomPaxos(drawn, false));
+    const broken = (await fc.sample(steps, { numRuns: 200, seed: 1 })).flatMap((drawn) => randomPaxos(drawn, false));
     expect(new Set(broken)).toEqual(new Set(['one value is chosen per slot', 'later ballots keep the chosen value']));
   });
 });
@@ -302,8 +302,8 @@ describe('primary-backup', () => {
 describe('tracked logs', () => {
   const terms = fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 6 });
 
-  test('share an entry exactly when they share its whole prefix', () => {
-    fc.assert(
+  test('share an entry exactly when they share its whole prefix', async () => {
+    await fc.assert(
       fc.property(fc.array(terms, { minLength: 2, maxLength: 8 }), (versions) => {
         const book = new LogTrie();
         const logs = [new TrackedLog(book, 'a'), new TrackedLog(book, 'b')] as const;
@@ -328,9 +328,9 @@ describe('tracked logs', () => {
     );
   });
 
-  test('are updated incrementally when entries are truncated and appended', () => {
+  test('are updated incrementally when entries are truncated and appended', async () => {
     const changes = fc.array(fc.tuple(fc.nat(5), fc.nat(3)), { minLength: 1, maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (drawn) => {
         const log = new TrackedLog(new LogTrie(), 'a');
         let entries: [number, string][] = [];

@@ -3,7 +3,7 @@
  * satisfy each and states that violate only that one.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   brokenMergeLaw,
   cacheInvariants,
@@ -198,8 +198,8 @@ describe('rate limits', () => {
     .map((list) => list.map((at) => at * 100_000).toSorted((a, b) => a - b));
   const WITHIN = ['no more than the limit is admitted'];
 
-  test('every sliding window is checked, in agreement with brute force', () => {
-    fc.assert(
+  test('every sliding window is checked, in agreement with brute force', async () => {
+    await fc.assert(
       fc.property(sorted, fc.integer({ min: 1, max: 4 }), (instants, limit) => {
         const tooMany = instants.some(
           (begin) => instants.filter((at) => at >= begin && at < begin + 1_000_000).length > limit,
@@ -210,8 +210,8 @@ describe('rate limits', () => {
     );
   });
 
-  test('burst + rate · t is checked for every interval, in agreement with brute force', () => {
-    fc.assert(
+  test('burst + rate · t is checked for every interval, in agreement with brute force', async () => {
+    await fc.assert(
       fc.property(sorted, fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: 5 }), (instants, burst, rate) => {
         const tooMany = instants.some((begin, i) =>
           instants.some((end, j) => j >= i && (j - i + 1 - burst) * 1_000_000 > rate * (end - begin)),
@@ -352,8 +352,10 @@ describe('merges', () => {
     ['absorbing', combined((a, b) => (a === b ? a : (a * b) % 7))],
   ];
 
-  test('the element-wise maximum is a valid merge', () => {
-    fc.assert(fc.property(counts, counts, counts, (a, b, c) => expect(brokenMergeLaw(grow, a, b, c)).toBeUndefined()));
+  test('the element-wise maximum is a valid merge', async () => {
+    await fc.assert(
+      fc.property(counts, counts, counts, (a, b, c) => expect(brokenMergeLaw(grow, a, b, c)).toBeUndefined()),
+    );
   });
 
   test.each(wrong)('a merge that is not %s is reported for some states', (law, laws) => {
@@ -398,8 +400,8 @@ describe('ids', () => {
     { minLength: 1, maxLength: 7 },
   );
 
-  test('sort by time up to the bound, and strictly per node, in agreement with brute force', () => {
-    fc.assert(
+  test('sort by time up to the bound, and strictly per node, in agreement with brute force', async () => {
+    await fc.assert(
       fc.property(drawn, fc.integer({ min: 0, max: 6 }), (made, k) => {
         const isWrong = (pair: (one: Made, two: Made) => boolean): boolean =>
           made.some((one) => made.some((two) => one.to < two.from && one.id >= two.id && pair(one, two)));

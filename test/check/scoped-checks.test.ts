@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as sim from '../../sim/index.ts';
 import { verdictOf, viewOf } from './scripted-requests.ts';
 
@@ -8,7 +8,7 @@ const checkOf = (run, fields) => ({ name: 'c', kind: 'slo', promise: '', begin: 
 const giving = (verdict) => checkOf({ finish: () => verdict });
 
 describe('forEachScope', () => {
-  test('has the worst status of the relevant scopes, after the run without faults has excused some', () => {
+  test('has the worst status of the relevant scopes, after the run without faults has excused some', async () => {
     const scope = fc.record({
       first: fc.constantFrom('held', 'undecided', 'irrelevant', 'violated'),
       excused: fc.constantFrom(undefined, 'held', 'undecided'),
@@ -24,7 +24,7 @@ describe('forEachScope', () => {
       const last = scopes.map(({ first, excused = first }) => (first === 'violated' ? excused : first));
       expect(run.withoutFaults({})).toMatchObject(worst(last));
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
   test.each([

@@ -1,13 +1,13 @@
 /** Compares the counters behind the SLOs with direct calculations. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { foldRequests } from '../../sim/check/core/request-fold.ts';
 import { failsMoreOften, isBelow, isWorseThanOthers } from '../../sim/check/core/service-level.ts';
 import { SloCourse } from '../../sim/check/core/slo-course.ts';
 import { SloWindows } from '../../sim/check/core/slo-windows.ts';
 import { unsentRequests } from '../../sim/check/core/unsent-requests.ts';
 
-test('the worst window is the first with the highest fraction of bad requests', () => {
+test('the worst window is the first with the highest fraction of bad requests', async () => {
   const request = fc.record({ at: fc.nat(30), isBad: fc.boolean(), outcome: fc.constantFrom('ok', 'fail', 'info') });
   const property = fc.property(fc.array(request, { minLength: 1 }), (requests) => {
     const windows = new SloWindows(10);
@@ -24,10 +24,10 @@ test('the worst window is the first with the highest fraction of bad requests', 
     }
     expect(windows.worst()).toMatchObject(worst);
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
-test('the course of an SLO has the mean backlog of each bin, the last miss and the shortest success', () => {
+test('the course of an SLO has the mean backlog of each bin, the last miss and the shortest success', async () => {
   const item = fc
     .tuple(fc.nat(511), fc.nat(200), fc.boolean())
     .map(([from, length, isMissed]) => ({ from, to: from + length, isMissed }));
@@ -45,12 +45,12 @@ test('the course of an SLO has the mean backlog of each bin, the last miss and t
     expect(course.lastMissAt).toBe(Math.max(0, ...misses));
     expect(course.shortest ?? Infinity).toBe(Math.min(...successes));
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });
 
 const sample = (ok, failed) => ({ ok, failed });
 
-test('a difference in success rates needs a log-likelihood ratio above 10', () => {
+test('a difference in success rates needs a log-likelihood ratio above 10', async () => {
   const term = (count, total) => (count === 0 ? 0 : count * Math.log(count / total));
   const likelihood = (ok, failed) => term(ok, ok + failed) + term(failed, ok + failed);
   const count = (min) => fc.integer({ min, max: 50 });
@@ -58,7 +58,7 @@ test('a difference in success rates needs a log-likelihood ratio above 10', () =
     const ratio = likelihood(a, b) + likelihood(c, d) - likelihood(a + c, b + d);
     return failsMoreOften(sample(a, b), sample(c, d)) === (b * c > a * d && ratio > 10);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
   // 14 ln 2 < 10 < 15 ln 2.
   expect([sample(0, 14), sample(0, 15), sample(15, 0)].map((one) => isBelow(one, 0.5))).toEqual([false, true, false]);
 });

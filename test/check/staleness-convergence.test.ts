@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalJson } from '../../sim/base/values/json.ts';
 import { firstValueDifference } from '../../sim/check/core/value-difference.ts';
 import { checkStaleness, checkVersionsBehind } from '../../sim/check/consistency/bounded-staleness.ts';
@@ -163,14 +163,14 @@ describe('eventual convergence', () => {
     expect(compare({ padding, z: first }, { padding, z: second }).message).toContain(expected);
   });
 
-  test('different values never get the same text', () => {
+  test('different values never get the same text', async () => {
     const value = fc.anything({ withMap: true, withSet: true, maxDepth: 3, key: fc.constantFrom('a', 'Set', 'Map') });
     const property = fc.property(value, value, (first, second) => {
       const jsons = [first, second].map((z) => canonicalJson({ padding, z }));
       fc.pre(jsons[0] !== jsons[1]);
       expect(new Set(firstValueDifference(jsons).texts).size).toBe(2);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 
   test('a replica needs a name, and states that are all undefined do not agree', () => {

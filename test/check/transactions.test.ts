@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkTransactions } from '../../sim/check/transactions/check-transactions.ts';
 import type { Level } from '../../sim/check/transactions/levels.ts';
 import type { Operation } from '../../sim/history/operation.ts';
@@ -242,11 +242,11 @@ describe('a counterexample', () => {
   });
 });
 
-test('the reported cycle is the shortest one @slow', () => {
+test('the reported cycle is the shortest one @slow', async () => {
   /** Occasionally a transaction misses the end of a list. */
   const stale = fc.tuple(fc.nat(), fc.integer({ min: 2, max: 7 }), fc.nat(40), fc.integer({ min: 1, max: 3 }));
   const judged = { cycles: 0, others: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(stale, ([seed, clients, victim, missing]) => {
       const operations = largeTransactions(seed, 60, clients, 4).map((op, i) => {
         const steps = op.output as [string, string, unknown[]][];
@@ -306,8 +306,8 @@ describe('unknown version orders', () => {
 
   test.each(['read committed', 'read atomic', 'snapshot isolation', 'serializable', 'strict serializable'] as const)(
     'hundreds of transactions with blind writes are decided for %s @slow',
-    (level) => {
-      fc.assert(
+    async (level) => {
+      await fc.assert(
         fc.property(fc.nat(), fc.integer({ min: 2, max: 150 }), (seed, count) => {
           expect(checkTransactions(registerTransactions(seed, count), level).status).toBe('held');
         }),

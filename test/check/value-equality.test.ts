@@ -1,7 +1,7 @@
 /** Tests that every check which compares users' values uses structural equality. */
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { comparableJson } from '../../sim/base/values/comparable.ts';
 import * as checks from '../../sim/index.ts';
 import { Stage } from './stage.ts';
@@ -95,7 +95,7 @@ test.each(['register', 'fifoQueue', 'serializable', 'causal', 'sequential', 'the
   },
 );
 
-test('nested collections have the same text exactly when they are deeply equal', () => {
+test('nested collections have the same text exactly when they are deeply equal', async () => {
   const kinds = [
     (a, b) => [a, b],
     (a, b) => ({ a, b }),
@@ -109,7 +109,7 @@ test('nested collections have the same text exactly when they are deeply equal',
     const other = list.reduce((inner, [make, swaps, leaf]) => (swaps ? make(leaf, inner) : make(inner, leaf)), 1);
     return (comparableJson(one) === comparableJson(other)) === isDeepStrictEqual(one, other);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test.each(VALUES)('lastWritesKept recognises the overwritten value %p', (value, equal, different) => {

@@ -1,6 +1,6 @@
 /** Applies the real verdict rules to generated verdicts, in a stand-in for a run that has ended. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { s } from '../../sim/base/time.ts';
 import { DEFAULT_CHECKS } from '../../sim/check/core/default-checks.ts';
 import { SIMULATION_GAP } from '../../sim/check/core/gaps.ts';
@@ -108,9 +108,9 @@ function changesBetween(before, after) {
   });
 }
 
-test('each rule makes every change of status that it declares, and no other', () => {
+test('each rule makes every change of status that it declares, and no other', async () => {
   const seen = new Set();
-  for (const run of fc.sample(runs, 1000)) {
+  for (const run of await fc.sample(runs, 1000)) {
     const [evaluated, facts] = runOf(run);
     let verdicts = evaluated;
     for (const { name, apply } of VERDICT_RULES) {

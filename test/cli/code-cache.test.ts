@@ -6,7 +6,7 @@ import { runInThisContext, Script } from 'node:vm';
 import { parse } from '@babel/parser';
 import { describe, expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { scriptOf } from '../../cli/boot/module-script.ts';
 import { ORRERY } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findFiles } from '../../cli/project/find-files.ts';
 import { projectAt } from '../../cli/project/project.ts';
 import { temporaryFolder } from '../support/folders.ts';
@@ -76,8 +76,8 @@ const line = fc
   .filter((text) => !/[^/*]\*\*/.test(text.replace(/^!/, '')));
 const ignores = fc.array(line, { maxLength: 4 }).map((lines) => `${lines.join('\n')}\n`);
 
-test('.gitignore files exclude the same files as in git @slow', () => {
-  fc.assert(
+test('.gitignore files exclude the same files as in git @slow', async () => {
+  await fc.assert(
     fc.property(ignores, ignores, (top, inner) => {
       const root = treeOf({
         ...Object.fromEntries(PATHS.map((path) => [path, ''])),

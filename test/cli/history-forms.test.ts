@@ -1,6 +1,6 @@
 /** The same history in every supported format. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { register } from '../../sim/check/specification.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { autoDetectingReader } from '../../sim/history/read/history-format.ts';
@@ -65,9 +65,9 @@ const FORMS: Readonly<Record<string, (events: readonly Event[], operations: read
       .join('\n'),
 };
 
-test.each(Object.entries(FORMS))('%s give the same verdict @slow', (_name, written) => {
+test.each(Object.entries(FORMS))('%s give the same verdict @slow', async (_name, written) => {
   const verdicts = { held: 0, violated: 0, undecided: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.constantFrom(0, 3), fc.constantFrom(0, 30), (seed, values, wrong) => {
       const shape = { operations: 12, clients: 3, values, reads: 50, cas: 0, indefinite: 10, failed: 0, wrong };
       const operations = randomHistory(seed, shape);

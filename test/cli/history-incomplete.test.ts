@@ -1,6 +1,6 @@
 /** Recorded histories with arbitrary errors, in Jepsen's log layouts, without invocations and without process ids. */
 import { afterAll, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { autoDetectingReader } from '../../sim/history/read/history-format.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
 import { HistoryFolder, evaluationsIn } from './check-history-run.ts';
@@ -31,9 +31,9 @@ test('a history in which no operation succeeded is undecided', async () => {
 });
 
 describe('errors of any shape', () => {
-  test('in JSON events and whole operations', () => {
+  test('in JSON events and whole operations', async () => {
     const deep: unknown = JSON.parse(`${'['.repeat(200)}${']'.repeat(200)}`);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (error) => {
         const write = { process: 3, f: 'write', value: 8 };
         const events = [

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TextDecoding } from '../../harness/host/decode.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { readEdn } from '../../sim/history/read/edn.ts';
@@ -8,8 +8,8 @@ import { instantOf, numberEvents, PLACES } from '../../sim/history/read/instants
 import { JsonObjects } from '../../sim/history/read/json-objects.ts';
 
 describe('timestamps', () => {
-  test('keep all digits, as strings and in other units', () => {
-    fc.assert(
+  test('keep all digits, as strings and in other units', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }), (nanos) => {
         const whole = nanos / 1_000n;
         const fraction = String((nanos < 0n ? -nanos : nanos) % 1_000n).padStart(3, '0');
@@ -20,9 +20,9 @@ describe('timestamps', () => {
     );
   });
 
-  test('may be dates, with or without a time zone', () => {
+  test('may be dates, with or without a time zone', async () => {
     const from = new Date('0001-01-01T00:00:00Z');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.date({ min: from, max: new Date('9999-12-31T00:00:00Z'), noInvalidDate: true }), (date) => {
         const instant = BigInt(date.getTime()) * 10n ** 15n;
         const text = date.toISOString();
@@ -33,8 +33,8 @@ describe('timestamps', () => {
     );
   });
 
-  test('may be any JSON number, and invalid strings are rejected', () => {
-    fc.assert(
+  test('may be any JSON number, and invalid strings are rejected', async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (number) => {
         expect(instantOf(number, PLACES.seconds)).toBeDefined();
       }),
@@ -43,9 +43,9 @@ describe('timestamps', () => {
       expect(instantOf(text, PLACES.nanos)).toBeUndefined();
   });
 
-  test('intervals that touch are concurrent, all others keep their order', () => {
+  test('intervals that touch are concurrent, all others keep their order', async () => {
     const interval = fc.tuple(fc.nat(20), fc.option(fc.nat(9), { nil: undefined }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(interval, { maxLength: 12 }), (drawn) => {
         const intervals = drawn
           .toSorted(([a], [b]) => a - b)
@@ -64,9 +64,9 @@ describe('timestamps', () => {
   });
 });
 
-test('JSON objects parse the same as JSON Lines, as one array and across several lines @slow', () => {
+test('JSON objects parse the same as JSON Lines, as one array and across several lines @slow', async () => {
   const objects = fc.array(fc.dictionary(fc.string(), fc.jsonValue()), { minLength: 1, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(objects, (drawn) => {
       const rows = drawn.map((fields) => ({ ...fields, type: 'ok' }));
       const whole = JSON.parse(JSON.stringify(rows)) as unknown;
@@ -87,8 +87,8 @@ test('JSON objects parse the same as JSON Lines, as one array and across several
   );
 });
 
-test('any string round-trips through EDN as Clojure prints it @slow', () => {
-  fc.assert(
+test('any string round-trips through EDN as Clojure prints it @slow', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' })), (texts) => {
       const printed = texts.map((text) => `"${text.replaceAll(/["\\]/g, String.raw`\$&`)}"`).join(' ');
       expect(readEdn(`[[${printed}]]`)).toEqual([texts]);
@@ -96,7 +96,7 @@ test('any string round-trips through EDN as Clojure prints it @slow', () => {
   );
 });
 
-test('text decodes the same in every encoding and with any chunk boundaries @slow', () => {
+test('text decodes the same in every encoding and with any chunk boundaries @slow', async () => {
   const encodings: readonly ((text: string) => Buffer)[] = [
     (text) => Buffer.from(text),
     (text) => Buffer.from(`\ufeff${text}`),
@@ -105,7 +105,7 @@ test('text decodes the same in every encoding and with any chunk boundaries @slo
     (text) => Buffer.from(text, 'utf16le'),
     (text) => Buffer.from(text, 'utf16le').swap16(),
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 4, max: 9 }), (drawn, size) => {
       const text = `[{${drawn}`;
       for (const encoded of encodings) {
@@ -119,7 +119,7 @@ test('text decodes the same in every encoding and with any chunk boundaries @slo
   );
 });
 
-test('any input is either parsed or rejected with its location @slow', () => {
+test('any input is either parsed or rejected with its location @slow', async () => {
   const word = fc.constantFrom(
     ...['{', '}', '[', ']', '(', ')', '"', '\\', ':', '#', '#"', '\t', '\n', ',', ' ', '1/2', '1/0', '9'.repeat(30)],
     ...['"type":', '"invoke"', '"ok"', '"process":', '"f":', '"read"', '"value":', '"time":', '"index":', 'null', '1'],
@@ -143,7 +143,7 @@ test('any input is either parsed or rejected with its location @slow', () => {
       '{"type":"ok","process":1,"f":"read"}\n',
     ],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 30 }), fc.constantFrom(undefined, ...HISTORY_FORMATS), (words, format) => {
       const reader = autoDetectingReader('x', format);
       try {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { initFromCompose } from '../../cli/commands/init-from.ts';
 import { prismaCommands } from '../../compose/commands/prisma.ts';
 import { scenarioText } from '../../compose/scenario-text.ts';
@@ -404,7 +404,7 @@ test('everything that is left out is listed in the terminal and in the scenario'
     for (const shown of [text, out]) expect(shown).toMatch(part);
 });
 
-test('any text of the project stays data @slow', () => {
+test('any text of the project stays data @slow', async () => {
   const text = fc.string({
     unit: fc.oneof(fc.constantFrom(...'\'"\\`$\n\r\u2028*/{}'), fc.string({ unit: 'binary', maxLength: 1 })),
   });
@@ -424,7 +424,7 @@ test('any text of the project stays data @slow', () => {
     });
     expect(argumentsIn(written).entries).toEqual({ [key]: { env: { [key]: value } } });
   });
-  fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });
 
 test('services restart as their containers do', () => {

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VERSION } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { temporaryFolder } from '../support/folders.ts';

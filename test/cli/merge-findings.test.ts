@@ -1,6 +1,6 @@
 /** Compares the merged records of shards with an unsharded search over the same failures. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mergeFindings } from '../../cli/search/shards/merge-findings.ts';
 import { groupFailures, joinedRecords, type ShardRecord } from '../../harness/search/shard-record.ts';
 import type { Finding } from '../../sim/index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TaskQueue } from '../../cli/host/task-queue.ts';
 
 test('threads prefer the groups that they have run', () => {
@@ -12,12 +12,12 @@ test('a thread takes another group’s task rather than run far ahead', () => {
   expect([0, 1].map((thread) => queue.take(thread))).toEqual([0, 1]);
 });
 
-test('every task is taken once, whichever threads request them', () => {
+test('every task is taken once, whichever threads request them', async () => {
   const tasks = fc.array(fc.record({ kin: fc.constantFrom('a', 'b', 'c', 'd'), asker: fc.nat(3) }), {
     maxLength: 200,
     size: 'max',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(tasks, (all) => {
       const queue = new TaskQueue(all.map(({ kin }) => kin));
       expect(all.map(({ asker }) => queue.take(asker)).toSorted((a, b) => a - b)).toEqual([...all.keys()]);

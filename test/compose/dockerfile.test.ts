@@ -1,6 +1,6 @@
 /** The Dockerfile reader gives what Docker would build, or names the instruction that it cannot evaluate. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stageOfService } from '../../project/compose/project-files.ts';
 import { stageOf } from '../../project/dockerfile/stages.ts';
 
@@ -165,13 +165,13 @@ describe('generated Dockerfiles', () => {
     '--',
   ];
 
-  test('never throw', () => {
+  test('never throw', async () => {
     const text = fc.array(fc.constantFrom(...pieces), { maxLength: 60, size: 'max' });
     const isRead = (parts) => built(['FROM node:22', parts.join('')]).workdir.startsWith('/');
-    fc.assert(fc.property(text, isRead), options);
+    await fc.assert(fc.property(text, isRead), options);
   });
 
-  test('keep a quoted value, however the file is saved or its lines are continued', () => {
+  test('keep a quoted value, however the file is saved or its lines are continued', async () => {
     const value = fc.string({ unit: 'grapheme' }).filter((text) => !/[\r\n]/.test(text));
     const property = fc.property(
       value,
@@ -182,6 +182,6 @@ describe('generated Dockerfiles', () => {
         expect(built(lines.join(end))).toMatchObject({ env: { A: text }, problems: [] });
       },
     );
-    fc.assert(property, options);
+    await fc.assert(property, options);
   });
 });

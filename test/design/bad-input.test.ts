@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError, run, SimulationError } from '../../sim/index.ts';
 import { designToTypeScript, machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
 import { paramNames } from '../../design/language/field-address.ts';
@@ -218,8 +218,8 @@ describe('no input causes an internal error @slow', () => {
   const hostile = fc.constantFrom(...HOSTILE);
   const choices = fc.array(fc.tuple(fc.noBias(fc.nat()), fc.noBias(hostile)), { minLength: 1, maxLength: 2 });
 
-  test('when keys and values of a design are replaced', () => {
-    fc.assert(
+  test('when keys and values of a design are replaced', async () => {
+    await fc.assert(
       fc.property(sources, choices, (original, edits) => {
         const source = edits.reduce((text, [nth, replacement]) => {
           const tokens = [...text.matchAll(/"[^"]*"|[\w%/.][\w%/. >-]*[\w%/.]|\w/g)];
@@ -232,8 +232,8 @@ describe('no input causes an internal error @slow', () => {
     );
   });
 
-  test('when any field is given any value', () => {
-    fc.assert(
+  test('when any field is given any value', async () => {
+    await fc.assert(
       fc.property(sources, choices, (source, edits) => {
         const names = paramNames(designIn(source));
         useInEveryWay(source, Object.fromEntries(edits.map(([nth, value]) => [names[nth % names.length], value])));

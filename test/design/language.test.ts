@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FAULT_KINDS, run } from '../../sim/index.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
@@ -174,7 +174,7 @@ expect: { violated: [latency] }
     expect(problemsIn('question: x\ncomponents:\n\ta: { type: server }\n').join()).toMatch(/^3:1.*[Tt]ab/);
   });
 
-  test('never throws, whatever the input @slow', () => {
+  test('never throws, whatever the input @slow', async () => {
     const pieces = fc.constantFrom(
       'components',
       'type',
@@ -203,7 +203,7 @@ expect: { violated: [latency] }
       '!!x',
       '%',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces, { maxLength: 30 }), fc.nat(STORM.length), (typed, at) => {
         const source = STORM.slice(0, at) + typed.join('') + STORM.slice(at);
         const { problems } = parseDesign(source, 'design');

@@ -1,6 +1,6 @@
 /** Sessions, message order and convergence agree with brute force through each entry point. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { historyModel } from '../../cli/load/history-models.ts';
 import { keyOrder, replicaConvergence } from '../../design/checks/index.ts';
 import { sessionVerdict } from '../../design/checks/session-reads.ts';
@@ -30,11 +30,11 @@ const timed = (rows) =>
 const statusOver = (check, operations) => check.begin({ operations }).finish().status;
 
 /** Checks a property that returns its expected result, of which at least two must occur. */
-function checkAll(arbitrary, property, numRuns = 600) {
+async function checkAll(arbitrary, property, numRuns = 600) {
   const seen = new Set();
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary, (value) => void seen.add(property(value))),
-    { numRuns, seed: 1, includeErrorInReport: true },
+    { numRuns, seed: 1 },
   );
   expect(seen.size).toBeGreaterThan(1);
 }
@@ -80,7 +80,7 @@ describe.each([
   test('in TypeScript and check-history @slow', async () => {
     const { decide } = await historyModel(guarantee.replaceAll(' ', '-'), {});
     const blocks = (a, b) => a.client === b.client && a.outcome === 'ok' && a.id < b.id && a.completed > b.invoked;
-    checkAll(histories, (all) => {
+    await checkAll(histories, (all) => {
       const operations = all.map((op) => (all.some((one) => blocks(one, op)) ? { ...op, client: `c${op.id}` } : op));
       const [causal, timely] = [false, true].map((realTime) => {
         const holds = bruteGuarantees(operations, realTime)[guarantee];
@@ -103,9 +103,9 @@ test('a report lists the violated store first, and marks the others', () => {
   expect(checkTexts(verdict)).toEqual(['b: stale', 'a (held): fine']);
 });
 
-test('message order, with retries, redeliveries and timeouts', () => {
+test('message order, with retries, redeliveries and timeouts', async () => {
   const attempts = rowsOf({ input: fc.constantFrom('x1', 'x2', 'x3', 'y1', 'y2') }, 7);
-  checkAll(fc.tuple(attempts, attempts), ([sent, taken]) => {
+  await checkAll(fc.tuple(attempts, attempts), ([sent, taken]) => {
     const operations = timed([
       ...sent.map((row) => ({ ...row, f: 'publish', client: row.input[0] })),
       ...taken.map((row) => ({ ...row, f: 'process', client: 'w', key: 'q' })),

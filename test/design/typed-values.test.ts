@@ -1,6 +1,6 @@
 /** Values and keys as people type them. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findTerm } from '../../design/core/terms.ts';
 import { count, rateLimit } from '../../design/core/value-types.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
@@ -50,7 +50,7 @@ test.each(['1/0s', '1.5/s', '1,00,0/s', '1.2.3k/s', 'k/s', '5/15'])('the limit %
   expect(rateLimit.parse(text)).toBeUndefined();
 });
 
-test('every form of an amount and a window has its value', () => {
+test('every form of an amount and a window has its value', async () => {
   const units = fc.constantFrom(
     ['ms', 0.001],
     ['s', 1],
@@ -60,7 +60,7 @@ test('every form of an amount and a window has its value', () => {
     ['hr', 3_600],
     [' days', 86_400],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 1e9 }),
       fc.integer({ min: 1, max: 999 }),

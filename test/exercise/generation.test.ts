@@ -1,6 +1,6 @@
 /** What an exercise generates, and how its fakes behave. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fixedWindows } from '../../sim/exercise/fixed-windows.ts';
 import { callsOf, exerciseOf, play, runsOf, systemOf } from './play.ts';
 import { SYSTEMS } from './systems.ts';
@@ -131,9 +131,9 @@ function fits(starts, limit, window, boundary = -Infinity) {
   return false;
 }
 
-test('the check of fixed windows agrees with a search over all placements, and cites the fewest starts', () => {
+test('the check of fixed windows agrees with a search over all placements, and cites the fewest starts', async () => {
   const gaps = fc.array(fc.nat(4), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(gaps, fc.integer({ min: 1, max: 3 }), fc.integer({ min: 2, max: 6 }), (steps, limit, window) => {
       const meter = fixedWindows(limit, window);
       const starts = [];

@@ -1,5 +1,5 @@
 /** Generates arbitrary valid faults of every kind as JSON, with durations as both numbers and strings. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { durationText } from '../../sim/base/time.ts';
 import { FAULT_KINDS, type FaultKind } from '../../sim/faults/core/fault.ts';
 

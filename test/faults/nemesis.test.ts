@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
@@ -108,8 +108,8 @@ function mostDown(planned: readonly Fault[], { nodes }: NemesisTopology): Map<st
 }
 
 describe('for any topology and profile', () => {
-  test('a generated schedule is valid, round-trips through JSON and respects its budget @slow', () => {
-    fc.assert(
+  test('a generated schedule is valid, round-trips through JSON and respects its budget @slow', async () => {
+    await fc.assert(
       fc.property(topologies(), anyProfile, fc.nat(), (topology, profile, seed) => {
         const planned = draw(topology, profile.name, {}, seed);
         expect(parseSchedule(scheduleJson(planned), knownTargets(topology.nodes))).toEqual(planned);
@@ -119,8 +119,8 @@ describe('for any topology and profile', () => {
     );
   });
 
-  test('the same seed and number give the same schedule, whatever was generated before', () => {
-    fc.assert(
+  test('the same seed and number give the same schedule, whatever was generated before', async () => {
+    await fc.assert(
       fc.property(topologies(), anyProfile, fc.nat(), fc.nat(50), (topology, profile, seed, k) => {
         const once = () => generateSchedule(topology, profile, {}, scheduleStream(`${seed}`, profile, k));
         const first = once();
@@ -131,8 +131,8 @@ describe('for any topology and profile', () => {
     );
   });
 
-  test('a restricted profile heals in time, has no permanent fault and keeps a majority of each role up @slow', () => {
-    fc.assert(
+  test('a restricted profile heals in time, has no permanent fault and keeps a majority of each role up @slow', async () => {
+    await fc.assert(
       fc.property(topologies(), anyRestricted, fc.nat(), (topology, profile, seed) => {
         const planned = draw(topology, profile.name, {}, seed);
         const healed = healedAt(planned, topology.end);
@@ -150,7 +150,7 @@ describe('for any topology and profile', () => {
     );
   });
 
-  test('limits on times, counts, families, roles and nodes are respected @slow', () => {
+  test('limits on times, counts, families, roles and nodes are respected @slow', async () => {
     const anyLimits = fc.record({
       quietBefore: fc.integer({ min: 0, max: 300 }).map((n) => ms(n)),
       quietAfter: fc.integer({ min: 0, max: 300 }).map((n) => ms(n)),
@@ -161,7 +161,7 @@ describe('for any topology and profile', () => {
       maxConcurrentDown: fc.integer({ min: 0, max: 3 }),
       roles: fc.record({ proxy: fc.subarray([...FAULT_FAMILIES]) }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(topologies(), anyRestricted, anyLimits, fc.nat(), (topology, profile, limits, seed) => {
         const spare = [(topology.nodes[0] as NemesisNode).id];
         const planned = draw(topology, profile.name, { ...limits, spare }, seed);

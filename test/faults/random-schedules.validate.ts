@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import { parseSchedule, withoutFault } from '../../sim/faults/core/schedule.ts';
@@ -19,8 +19,8 @@ const soon = anySchedule.map((faults) =>
 const transport = fc.constantFrom('datagram' as const, 'stream' as const);
 
 describe('for any schedule', () => {
-  test('messages are conserved, and the run is deterministic', () => {
-    fc.assert(
+  test('messages are conserved, and the run is deterministic', async () => {
+    await fc.assert(
       fc.property(soon, transport, (faults, kind) => {
         const run = () => runUnder(faults, { until: ms(600), links: { transport: kind } });
         const { world, counts } = run();
@@ -33,8 +33,8 @@ describe('for any schedule', () => {
     );
   });
 
-  test('a fault that starts after the end of the run has no effect', () => {
-    fc.assert(
+  test('a fault that starts after the end of the run has no effect', async () => {
+    await fc.assert(
       fc.property(soon, (faults) => {
         const first = faults[0];
         fc.pre(first !== undefined);
@@ -47,12 +47,12 @@ describe('for any schedule', () => {
     );
   });
 
-  test('all effects are undone once the last fault has ended', () => {
+  test('all effects are undone once the last fault has ended', async () => {
     const instants = ['restart', 'rolling-restart', 'destroy', 'bit-rot', 'connection-reset', 'connection-close'];
     const lasting = soon.map((faults) =>
       faults.map((fault) => (instants.includes(fault.kind) ? fault : ({ for: ms(50), ...fault } as Fault))),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(lasting, (faults) => {
         const { world } = runUnder(faults, { until: s(2) });
         expect(world.network.mayIntercept).toBe(false);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { isInstantaneous } from '../../sim/base/instantaneous-faults.ts';
 import { ms, s } from '../../sim/base/time.ts';
@@ -30,8 +30,8 @@ const errorOf = (act: () => unknown): unknown => {
 };
 
 describe('a schedule as JSON', () => {
-  test.each(FAULT_KINDS)('round-trips: %s', (kind) => {
-    fc.assert(
+  test.each(FAULT_KINDS)('round-trips: %s', async (kind) => {
+    await fc.assert(
       fc.property(faultOfKind(kind), (json) => {
         const read = parseSchedule([json], PLACES);
         const written = JSON.stringify(scheduleJson(read));
@@ -41,8 +41,8 @@ describe('a schedule as JSON', () => {
     );
   });
 
-  test('round-trips as a whole, with its order and ids', () => {
-    fc.assert(
+  test('round-trips as a whole, with its order and ids', async () => {
+    await fc.assert(
       fc.property(anySchedule, (json) => {
         const read = parseSchedule(json, PLACES);
         expect(parseSchedule(JSON.parse(JSON.stringify(scheduleJson(read))))).toEqual(read);
@@ -218,7 +218,7 @@ describe('an error in a schedule', () => {
     );
   });
 
-  test('is always a ConfigError, for any JSON @slow', () => {
+  test('is always a ConfigError, for any JSON @slow', async () => {
     const junk = fc.oneof(
       fc.constantFrom<unknown>(null, true, '', '*', -1, 0.5, 1e300, [], {}, [[]], '__proto__', '5ms', NaN, Infinity),
       fc.jsonValue(),
@@ -229,7 +229,7 @@ describe('an error in a schedule', () => {
       junk,
     });
     const outcomes = { read: 0, refused: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(anySchedule, fc.array(mutation, { maxLength: 3 }), (json, mutations) => {
         // Clone each one separately. Shared junk inserted into itself would form a cycle, which JSON cannot have.
         const mutated = mutations
@@ -346,8 +346,8 @@ describe('the description of a fault', () => {
     expect(faultText(plan.partitionPartial({ at, pairs }))).toMatch(/^partition n1 ↮ hub, .*, n4 ↮ hub and 36 more$/);
   });
 
-  test('is different for every kind', () => {
-    fc.assert(
+  test('is different for every kind', async () => {
+    await fc.assert(
       fc.property(fc.tuple(...FAULT_KINDS.map(faultOfKind)), (faults) => {
         const texts = schedule(faults as unknown as Fault[]).map(faultText);
         expect(new Set(texts).size).toBe(FAULT_KINDS.length);

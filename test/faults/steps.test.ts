@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { earlyAck } from '../../bench/deep-bugs/early-ack.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import {
@@ -164,17 +164,17 @@ describe('the parser of steps', () => {
     )
     .map(([verb, what, who, rest]) => ({ [verb]: what, ...who, ...rest }));
 
-  test('restores every step from its JSON', () => {
+  test('restores every step from its JSON', async () => {
     const property = fc.property(steps, steps, (after, until) => {
       const faults = parseSchedule([{ kind: 'pause', node: '$node', after, until }]);
       expect(faults[0]).toMatchObject({ after, until });
       expect(parseSchedule(JSON.parse(JSON.stringify(scheduleJson(faults))))).toEqual(faults);
       expect(parseSchedule(JSON.parse(JSON.stringify(faults)))).toEqual(faults);
     });
-    fc.assert(property, { seed: 39 });
+    await fc.assert(property, { seed: 39 });
   });
 
-  test('accepts a damaged step, or names it in a ConfigError', () => {
+  test('accepts a damaged step, or names it in a ConfigError', async () => {
     const key = fc.constantFrom('node', 'role', 'peer', 'nth', 'since', 'delay', 'sends', 'boots', 'other');
     const damaged = fc.tuple(steps, key, fc.anything()).map(([step, field, value]) => ({ ...step, [field]: value }));
     const property = fc.property(fc.oneof(damaged, fc.jsonValue()), (after) => {
@@ -184,14 +184,14 @@ describe('the parser of steps', () => {
         expect(error).toMatchObject({ name: 'ConfigError', field: expect.stringMatching(/^f\.after/) });
       }
     });
-    fc.assert(property, { seed: 39, numRuns: 500 });
+    await fc.assert(property, { seed: 39, numRuns: 500 });
   });
 
-  test('gives every kind of fault a step instead of its start, and keeps its other fields', () => {
+  test('gives every kind of fault a step instead of its start, and keeps its other fields', async () => {
     const property = fc.property(anyFault, steps, (fault, after) => {
       const stated = parseFault({ ...fault, at: undefined, after }, 'f');
       expect(stated).toEqual({ ...parseFault(fault, 'f'), at: NEVER, after });
     });
-    fc.assert(property, { seed: 39, numRuns: 200 });
+    await fc.assert(property, { seed: 39, numRuns: 200 });
   });
 });

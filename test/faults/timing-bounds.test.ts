@@ -1,6 +1,6 @@
 /** Measures skew, drift, pauses and delay in a schedule, and weakens faults to fit a bound. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TIMING_KINDS } from '../../sim/base/timing-kinds.ts';
 import { scaledTo, timingOf, withinBounds } from '../../sim/faults/nemesis/timing-bounds.ts';
 import {

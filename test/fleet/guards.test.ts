@@ -2,7 +2,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fleetAddress } from '../../cli/fleet/address.ts';
 import { codeOf, differences } from '../../cli/search/base/code-digest.ts';
 import { Journal } from '../../cli/fleet/journal.ts';
@@ -16,8 +16,8 @@ import { temporaryFolder } from '../support/folders.ts';
 const folder = temporaryFolder('guards');
 
 describe('a signed message', () => {
-  test('is accepted only with the same secret and context', () => {
-    fc.assert(
+  test('is accepted only with the same secret and context', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.string(), fc.string(), (value, secret, place) => {
         const sealed = new Signer(secret).close(place, value);
         expect(new Signer(secret).open(place, sealed)).toEqual(JSON.parse(JSON.stringify(value)));

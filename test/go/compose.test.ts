@@ -1,6 +1,6 @@
 /** The machines that the Go services of a Compose file become. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readPlan } from '../../cli/compose/read-plan.ts';
 import { recipeOf } from '../../compose/go/go-make.ts';
 import { startOf } from '../../programs/node/project/program.ts';
@@ -107,11 +107,11 @@ test("with only a database, the module's server runs, after the migrations that 
   expect(plan({ ...files, 'cmd/api/db.go': 'import "github.com/pressly/goose/v3"' }).db.migrations).toBeUndefined();
 });
 
-test('any Makefile is read, also with cycles', () => {
+test('any Makefile is read, also with cycles', async () => {
   const parts = fc.constantFrom(...'a|b|:|=|:=|+=|$(a)|${b}|$$|$@|\n|\n\t| |\\|#|;|include a'.split('|'));
   const texts = fc.array(parts, { size: 'large' }).map((all) => all.join(''));
   const ends = (text) => recipeOf(`${text}\n\nz: a b z\n\tend`, ['z'], {}, () => text).at(-1) === 'end';
-  fc.assert(fc.property(texts, ends), { seed: 1 });
+  await fc.assert(fc.property(texts, ends), { seed: 1 });
 });
 
 test.each([

@@ -12,17 +12,16 @@ const compiled = (text) => transformSync(text, { loader: 'ts' }).code;
 
 function runWith(elector) {
   const cwd = folder();
-  const { text } = codeIn('README.md', readFileSync('README.md', 'utf8')).find((code) =>
-    code.text.includes('assertHolds(election)'),
-  );
+  const blocks = codeIn('README.md', readFileSync('README.md', 'utf8'));
+  const blockWith = (part) => blocks.find(({ text }) => text.includes(part)).text;
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(resolve('.'), join(cwd, 'node_modules/orrery'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(cwd, 'elector.js'), compiled(elector));
-  const seeded = text
+  writeFileSync(join(cwd, 'election.orrery.ts'), blockWith("name: 'election'"));
+  const seeded = blockWith('assertHolds(')
     .replace('@jest/globals', 'node:test')
-    .replace("'./elector'", "'./elector.js'")
-    .replace('assertHolds(election)', "assertHolds(election, { seed: '1' })");
+    .replace(".ts')", ".ts', { seed: '1' })");
   writeFileSync(join(cwd, 'election.test.js'), compiled(seeded));
   return spawnSync(process.execPath, ['--test'], { cwd, encoding: 'utf8' });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AssertionError } from '../../sim/base/assert.ts';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
 import { NEVER } from '../../sim/base/time.ts';
@@ -116,7 +116,7 @@ const DELAYS: Readonly<Record<string, Delay>> = {
 };
 
 describe('order', () => {
-  test('any short sequence of push, cancel, rearm and pop agrees with a sorted array', () => {
+  test('any short sequence of push, cancel, rearm and pop agrees with a sorted array', async () => {
     const delay = fc.oneof(fc.constant(0), fc.nat(5), fc.nat(100_000), fc.nat(2 ** 40), fc.constant(2 ** 51));
     const step = fc.oneof(
       { weight: 5, arbitrary: delay.map((us) => (pair: Pair) => pair.push(us)) },
@@ -131,7 +131,7 @@ describe('order', () => {
       },
       { weight: 4, arbitrary: fc.boolean().map((peek) => (pair: Pair) => pair.pop(peek)) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (script) => {
         const pair = new Pair();
         for (const take of script) take(pair);

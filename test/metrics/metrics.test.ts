@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms } from '../../sim/base/time.ts';
 import { ExactSum } from '../../sim/metrics/exact-sum.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
@@ -19,8 +19,8 @@ const ofAll = (values: readonly number[]): Histogram => {
 };
 
 describe('a histogram', () => {
-  test('quantiles are within 1/128 of the nearest-rank value of the sorted list', () => {
-    fc.assert(
+  test('quantiles are within 1/128 of the nearest-rank value of the sorted list', async () => {
+    await fc.assert(
       fc.property(sizes, fc.integer({ min: 0, max: 1_000 }), (values, permille) => {
         const rank = Math.max(1, Math.ceil((permille * values.length) / 1_000));
         const exact = values.toSorted((a, b) => a - b)[rank - 1]!;
@@ -46,8 +46,8 @@ describe('a histogram', () => {
     },
   );
 
-  test('count, mean and standard deviation are exact', () => {
-    fc.assert(
+  test('count, mean and standard deviation are exact', async () => {
+    await fc.assert(
       fc.property(sizes, (values) => {
         const histogram = ofAll(values);
         const n = BigInt(values.length);
@@ -65,8 +65,8 @@ describe('a histogram', () => {
     expect(ofAll([2, 4, 4, 4, 5, 5, 7, 9]).standardDeviation).toBe(2);
   });
 
-  test('merging equals recording all values in one histogram', () => {
-    fc.assert(
+  test('merging equals recording all values in one histogram', async () => {
+    await fc.assert(
       fc.property(sizes, fc.array(size), (left, right) => {
         const merged = ofAll(left);
         merged.merge(ofAll(right));
@@ -76,8 +76,8 @@ describe('a histogram', () => {
     );
   });
 
-  test('recording with a count equals recording the value repeatedly', () => {
-    fc.assert(
+  test('recording with a count equals recording the value repeatedly', async () => {
+    await fc.assert(
       fc.property(size, fc.integer({ min: 0, max: 40 }), (value, count) => {
         const counted = new Histogram();
         counted.record(value, count);
@@ -86,8 +86,8 @@ describe('a histogram', () => {
     );
   });
 
-  test('survives a JSON round trip', () => {
-    fc.assert(
+  test('survives a JSON round trip', async () => {
+    await fc.assert(
       fc.property(fc.array(size), (values) => {
         const json = JSON.stringify(ofAll(values));
         const read = Histogram.fromJSON(JSON.parse(json));
@@ -127,8 +127,8 @@ describe('a histogram', () => {
 const steps = fc.array(fc.tuple(fc.oneof(fc.nat(20), fc.nat(5_000)), fc.nat(100)), { minLength: 1, maxLength: 80 });
 
 describe('a series of sums', () => {
-  test('keeps every amount in the correct bucket, however often it is halved', () => {
-    fc.assert(
+  test('keeps every amount in the correct bucket, however often it is halved', async () => {
+    await fc.assert(
       fc.property(steps, (list) => {
         const series = new SumSeries({ bucket: 10, max: 8 });
         let now = 0;
@@ -172,8 +172,8 @@ describe('a series of sums', () => {
 });
 
 describe('a series of levels', () => {
-  test('is the time-weighted mean and the maximum of each bucket', () => {
-    fc.assert(
+  test('is the time-weighted mean and the maximum of each bucket', async () => {
+    await fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 300 }), (list, rest) => {
         const series = new LevelSeries({ bucket: 10, max: 8 });
         let now = 0;

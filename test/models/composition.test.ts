@@ -1,6 +1,6 @@
 /** Tests every order of rate limiter, load balancer and cache between clients and a store. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, fixedBackoff, linearizable, ms, register, s, us, type NodeRef } from '../../sim/index.ts';
 import { Trace } from '../../sim/trace/trace.ts';
 import { crash, restart } from '../../sim/world/lifecycle.ts';
@@ -185,8 +185,8 @@ describe.each(CHAINS.map((order) => [named(order), order] as const))('%s', (_nam
     expectRest(chain);
   });
 
-  test('under crashes, pauses and overload every operation completes once and nothing is left behind @slow', () => {
-    fc.assert(
+  test('under crashes, pauses and overload every operation completes once and nothing is left behind @slow', async () => {
+    await fc.assert(
       fc.property(incidents(order.length + 2, 900), fc.string({ minLength: 1 }), (befalling, seed) => {
         const hexes = [undefined, new Trace({})].map((trace) => {
           const chain = chainOf(order, {

@@ -1,4 +1,4 @@
-/** The arbitraries work with fast-check 5. The other tests use version 4, which a linked Orrery also loads for itself. */
+/** The arbitraries work with an installed fast-check, also if a linked Orrery loads another copy for itself. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';

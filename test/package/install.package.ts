@@ -137,7 +137,7 @@ describe.each(ways)('installed from %s', (way, source) => {
   // If the installation fails, the tests must not write into the working directory.
   let folder = join(scratch, 'not-installed');
   beforeFirst(() => {
-    folder = project(way.replace(/\W+/g, '-'), source(), 'fast-check@4');
+    folder = project(way.replace(/\W+/g, '-'), source(), 'fast-check@5');
   });
 
   test('orrery/assert can be imported and required, and does nothing', () => {

@@ -52,7 +52,7 @@ export default [correct, fragile];
 export const counterTest = (header: string, entryPoints: readonly string[]): string => `
 import assert from 'node:assert';
 import { writeFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { run } from 'orrery';
 import { runFile } from 'orrery/programs';
 import { assertHolds } from 'orrery/test';
@@ -104,7 +104,7 @@ export default async (node, isCareful) => {
 
 /** Two of its tests pass, and one fails. */
 export const asyncTest = (header) => `${header}
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { always, asyncNodes, defineScenario, holds, inOwnTurn, run } from 'orrery';
 import { assertHolds } from 'orrery/test';
 import { expectRun, faultSchedules } from 'orrery/testing';

@@ -200,18 +200,19 @@ describe.each([
 });
 
 test('the test of the README finds the bug under default ts-jest, and passes with the fix', () => {
-  const { text } = codeIn('README.md', readFileSync('README.md', 'utf8')).find((code) =>
-    code.text.includes('assertHolds('),
-  );
+  const blocks = codeIn('README.md', readFileSync('README.md', 'utf8'));
+  const blockWith = (part) => blocks.find((code) => code.text.includes(part)).text;
+  const text = blockWith('assertHolds(');
   const elector = readFileSync('scenarios/async/elector.ts', 'utf8').replace('rechecksTerm: b', 'rechecksTerm?: b');
   const folder = project('npm/readme', {
     'election.test.ts': text,
+    'election.orrery.ts': blockWith("name: 'election'"),
     'elector.ts': elector.replace('if (rechecksTerm && ', 'if ('),
   });
   command(folder, bin('ts-jest'), 'config:init');
   expect(runTests(folder, bin('jest'))).toMatchObject({ status: 0, output: expect.stringContaining('1 passed') });
   writeFileSync(join(folder, 'elector.ts'), elector);
-  writeFileSync(join(folder, 'election.test.ts'), text.replace('(election)', "(election, { seed: '1' })"));
+  writeFileSync(join(folder, 'election.test.ts'), text.replace(".ts')", ".ts', { seed: '1' })"));
   expect(runTests(folder, bin('jest'))).toMatchObject({
     status: 1,
     output: expect.stringContaining('“one leader per term” is violated'),
@@ -275,7 +276,7 @@ test.each(
     ['jest', 'vitest', 'node'].map((runner, j) => [template, runner, i === j ? '' : ' @long']),
   ),
 )('the test of the tutorial %s fails under default %s, and passes after its fix%s', (template, runner) => {
-  const devDependencies = { node: {}, jest: { jest: '30', 'ts-jest': '29' }, vitest: { vitest: '3' } }[runner];
+  const devDependencies = { node: {}, jest: { jest: '30', 'ts-jest': '29' }, vitest: { vitest: '5' } }[runner];
   const folder = project(`npm/tutorial-${template}-${runner}`, { 'package.json': { devDependencies } });
   if (runner === 'jest') command(folder, bin('ts-jest'), 'config:init');
   command(folder, bin('orrery'), 'init', '--template', template);

@@ -6,7 +6,7 @@ import { temporaryFolder } from '../support/folders.ts';
 import { attempt, command, pack } from './commands.ts';
 
 const scratch = temporaryFolder('verdicts');
-const PACKAGES = ['@babel/plugin-transform-modules-commonjs@7', 'fast-check@4', 'jest@30', 'vitest@3'];
+const PACKAGES = ['@babel/plugin-transform-modules-commonjs@7', 'fast-check@4', 'jest@30', 'vitest@5'];
 const bin = (name) => join(scratch, 'node_modules/.bin', name);
 
 function project(name, files = {}) {

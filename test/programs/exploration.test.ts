@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isEdited, parseSequenceFile, sequenceFileText } from '../../cli/search/files/sequence-file.ts';
 import { valueLike } from '../../programs/clients/exploration/fresh-values.ts';
 import { KeyedRandom } from '../../sim/index.ts';
@@ -119,7 +119,7 @@ const fileOf = (body, rejection) =>
     { load: 'users', route: 'POST /b', steps: [{ request: 'POST /b', body }], rejection },
   ]);
 
-test('the file of sequences gives back any data, and leaves out rejected attempts', () => {
+test('the file of sequences gives back any data, and leaves out rejected attempts', async () => {
   const data = fc.jsonValue({ maxDepth: 2, stringUnit: 'grapheme' }).map((one) => JSON.parse(JSON.stringify([one])));
   const lines = fc.string({ unit: fc.constantFrom('a', '\n', '\r', '#', ': ', ' ', '"') });
   const property = fc.property(fc.tuple(data, lines), lines, (body, rejection) => {
@@ -128,7 +128,7 @@ test('the file of sequences gives back any data, and leaves out rejected attempt
     expect(isEdited(text)).toBe(false);
     expect(parseSequenceFile(text, 'file', ['users']).map(({ steps }) => steps[0].body)).toEqual([body]);
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test('saving the file on Windows is no edit, and a wrong edit names its place', () => {

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describeIfPresent } from '../support/shared.ts';
 import { makeFolder } from '../support/folders.ts';
 import { crashStatesAreExplained } from './files/crash-states.ts';

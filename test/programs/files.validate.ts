@@ -1,6 +1,6 @@
 /** The properties of files.test.ts, with more cases. */
 import { test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describeIfPresent } from '../support/shared.ts';
 import { crashStatesAreExplained } from './files/crash-states.ts';
 import { behavesLikeTheRealDisk } from './files/sequences.ts';

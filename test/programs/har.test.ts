@@ -1,7 +1,7 @@
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readRecording } from '../../programs/clients/har/recording.ts';
 import { httpLoad } from '../../programs/http-load.ts';
 import { bodyOf } from '../../programs/clients/sessions/step-body.ts';
@@ -267,7 +267,7 @@ test('a missing or oversized file, and options that contradict it, are rejected'
   });
 });
 
-test('any requests give valid steps, whose fallbacks give the recorded request @slow', () => {
+test('any requests give valid steps, whose fallbacks give the recorded request @slow', async () => {
   const word = fc.constantFrom(
     'id',
     'name',
@@ -302,13 +302,13 @@ test('any requests give valid steps, whose fallbacks give the recorded request @
     for (const [name, pair] of Object.entries(steps[0].set ?? {})) all.set(name, fill(pair[1], all));
     expect(JSON.parse(bodyOf(steps[0], all).body)).toEqual(JSON.parse(JSON.stringify(body)));
   };
-  fc.assert(fc.property(data, fc.array(call, { maxLength: 5 }), roundTrip), {
+  await fc.assert(fc.property(data, fc.array(call, { maxLength: 5 }), roundTrip), {
     seed: 1,
     numRuns: 100,
   });
 }, 30_000);
 
-test('a damaged file is read or rejected, and never causes another error @slow', () => {
+test('a damaged file is read or rejected, and never causes another error @slow', async () => {
   const files = [readFileSync('test/programs/har/session.zip'), Buffer.from(harText(SIGNED_UP))];
   const damage = (file, changes) => {
     const bytes = Buffer.from(file);
@@ -320,7 +320,7 @@ test('a damaged file is read or rejected, and never causes another error @slow',
     }
   };
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
-  fc.assert(fc.property(fc.constantFrom(...files), changes, damage), {
+  await fc.assert(fc.property(fc.constantFrom(...files), changes, damage), {
     seed: 1,
     numRuns: 60,
   });

@@ -1,6 +1,6 @@
 import { inflateSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { readApi } from '../../programs/clients/openapi/read.ts';
 import { ApiUser } from '../../programs/clients/openapi/user.ts';
@@ -190,7 +190,7 @@ test("a document is read from Swagger UI's script, and other text is rejected", 
   expect(() => readApi('a: 1\nb: c: d\n', { source: 'a.yaml' })).toThrow(/a\.yaml:2/);
 });
 
-test('arbitrary schemas and responses give requests that can be sent @slow', () => {
+test('arbitrary schemas and responses give requests that can be sent @slow', async () => {
   const words =
     'type properties items required allOf oneOf enum example pattern format minLength minItems $ref id data message';
   const key = fc.constantFrom(...words.split(' '), 'toString', '__proto__');
@@ -209,7 +209,7 @@ test('arbitrary schemas and responses give requests that can be sent @slow', () 
     null,
   );
   const junk = fc.anything({ key, values: [leaf], maxDepth: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(junk, junk, (schema, body) => {
       const post = {
         ...takes(schema),

@@ -1,7 +1,7 @@
 /** Which values of env files are masked, and in which forms. */
 import { inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Mask } from '../../sim/secrets/mask.ts';
 import { matcherOf } from '../../sim/faults/inject/step-match.ts';
 import { ConfigError } from '../../sim/index.ts';
@@ -70,11 +70,11 @@ const FORMS = {
   'wrapped lines': (text) => text.replaceAll(/.{5}/g, '$&\n  '),
 };
 
-test.each(Object.entries(FORMS))('the output does not depend on a secret in %s', (_, encode) => {
+test.each(Object.entries(FORMS))('the output does not depend on a secret in %s', async (_, encode) => {
   const masked = (value) => new Mask().add([{ name: 'KEY', value }]).text(`sent ${encode(value)} again`);
   const secret = fc.stringMatching(/^[a-m]\d[A-Z]$/).map((part) => `${part}<ä" ${part}&%/'\\${part}`);
   const property = fc.property(secret, (value) => masked(value) === masked(`k1Y<ä" k1Y&%/'\\k1Y`));
-  fc.assert(property, { seed: 1, numRuns: 10 });
+  await fc.assert(property, { seed: 1, numRuns: 10 });
 });
 
 test('different secrets get different masks, even if they start alike or have the same name', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Credentials } from '../../programs/clients/sessions/credentials.ts';
 import { secretIn } from '../../programs/clients/sessions/mail.ts';
 import { effectOf } from '../../programs/clients/sessions/step-resources.ts';
@@ -29,23 +29,23 @@ test.each([
   expect(() => httpLoad({ url, ...options })).toThrow(expect.objectContaining({ field: `httpLoad.${field}` }));
 });
 
-test('a captured value keeps its type in a body', () => {
-  holds(fc.oneof(fc.string(), fc.integer(), fc.boolean()), (id) => {
+test('a captured value keeps its type in a body', async () => {
+  await holds(fc.oneof(fc.string(), fc.integer(), fc.boolean()), (id) => {
     const value = capture('$.items[0].id', { body: JSON.stringify({ items: [{ id }] }) });
     expect(fill({ a: ['{{ id }}'], b: '#{{id}}' }, new Map([['id', value]]))).toEqual({ a: [id], b: `#${id}` });
   });
 });
 
-test('a link always leads to the service', () => {
-  holds(
+test('a link always leads to the service', async () => {
+  await holds(
     fc.constantFrom('', '//', '@', '\\\\', 'https://site.example'),
     fc.string(),
     (start, rest) => urlOn(url, start + rest).origin === url.origin,
   );
 });
 
-test('the token of a link survives encoding, and a code is not confused with styles, years or names', () => {
-  holds(fc.stringMatching(/^[\w+/=]{8,40}$/), (token) => {
+test('the token of a link survives encoding, and a code is not confused with styles, years or names', async () => {
+  await holds(fc.stringMatching(/^[\w+/=]{8,40}$/), (token) => {
     const html = `<img src="https://cdn.example/a.png?key=1"><a href="https://site.example/#/verify?a=1&amp;token&#x3D;${encodeURIComponent(token)}">`;
     expect(secretIn(message(html)).token).toBe(token);
   });
@@ -69,7 +69,7 @@ test('steps mark a resource, unless another write may remove it', () => {
   expect(effectOf(create, [...steps, { request: 'POST /checkout' }])).toBeUndefined();
 });
 
-test('the summaries of runs merge in any order, and a route that ever succeeded has no reason', () => {
+test('the summaries of runs merge in any order, and a route that ever succeeded has no reason', async () => {
   const summary = fc.constantFrom(200, 403, 500).map((status) => ({
     load: 'users',
     sessions: 1,
@@ -80,7 +80,7 @@ test('the summaries of runs merge in any order, and a route that ever succeeded 
       { route: 'GET /', sent: 1, ...(status === 200 ? { succeeded: 1 } : { succeeded: 0, status, reason: 'no' }) },
     ],
   }));
-  holds(summary, summary, summary, (a, b, c) => {
+  await holds(summary, summary, summary, (a, b, c) => {
     const merged = mergeSessions([a, b, c]);
     expect(mergeSessions([...mergeSessions([c, b]), a])).toEqual(merged);
     expect('reason' in merged[0].routes[0]).toBe([a, b, c].every((one) => one.mostReached === 0));

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Queue } from '../../programs/node/threads/queue.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 

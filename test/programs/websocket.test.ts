@@ -1,7 +1,7 @@
 /** WebSocket messages as steps, and in the call log. */
 import { constants, createDeflateRaw } from 'node:zlib';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Conversation } from '../../programs/calls/conversation.ts';
 import { FrameReader } from '../../programs/os/protocols/websocket-frames.ts';
 import { connectionReset } from '../../sim/index.ts';
@@ -22,7 +22,7 @@ function frame(type, payload, { isFinal = true, isCompressed = false, mask = und
   return Buffer.concat([Buffer.from(head), length, ...body]).toString('latin1');
 }
 
-test('messages survive masks, fragments, control frames between them, and any split of the bytes', () => {
+test('messages survive masks, fragments, control frames between them, and any split of the bytes', async () => {
   const message = fc.record({
     type: fc.constantFrom('text', 'binary'),
     size: fc.oneof(fc.nat(300), fc.constantFrom(125, 126, 65_535, 65_536)),
@@ -50,7 +50,7 @@ test('messages survive masks, fragments, control frames between them, and any sp
     for (let at = 0; at < bytes.length; at += step) read.push(...reader.read(bytes.slice(at, at + step)));
     expect(read.map(({ type, payload }) => `${type} ${payload.toString('hex')}`)).toEqual(expected);
   });
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
 /** Returns the actions of the writers. Each write is read at once, unless it starts with `~`. */
@@ -74,11 +74,11 @@ function decoded(writes, { target = '/', isLogged = true } = {}) {
 
 const texts = (...writes) => writes.map((write) => write[0] + frame('text', write.slice(1)));
 
-test('arbitrary bytes never throw, and a malformed frame makes the rest opaque', () => {
+test('arbitrary bytes never throw, and a malformed frame makes the rest opaque', async () => {
   const write = fc
     .tuple(fc.constantFrom('<', '>'), fc.uint8Array({ maxLength: 40 }))
     .map(([side, bytes]) => side + Buffer.from(bytes).toString('latin1'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write), (writes) => void decoded(writes)),
     { seed: 1, numRuns: 200 },
   );

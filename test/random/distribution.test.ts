@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, NEVER, s } from '../../sim/base/time.ts';
 import * as make from '../../sim/random/distribution.ts';
 import type { Distribution, DistributionSpec } from '../../sim/random/distribution-spec.ts';
@@ -262,8 +262,8 @@ describe('samplers', () => {
     for (let i = 0; i < 100; i++) expect(sampler.sample(a)).toBe(Math.round(sampler.sampleReal(b)));
   });
 
-  test('the normal quantile inverts the normal CDF', () => {
-    fc.assert(
+  test('the normal quantile inverts the normal CDF', async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 1e-12, max: 1 - 1e-12, noNaN: true }), (p) => {
         expect(Math.abs(normalShare(normalQuantile(p)) - p)).toBeLessThan(3e-15);
       }),

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import alea from 'seedrandom/lib/alea.js';
 import { generatorFor, keysFor } from '../../sim/random/seed-key.ts';
 
-test('the keys are the first two values of the generator for that seed and name @slow', () => {
-  fc.assert(
+test('the keys are the first two values of the generator for that seed and name @slow', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (seed, name) => {
       const draw = generatorFor(seed, name);
       expect(keysFor(seed, name)).toEqual({ key0: draw.int32(), key1: draw.int32() });

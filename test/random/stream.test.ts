@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeyedRandom } from '../../sim/random/keyed-random.ts';
 import { PairKeys } from '../../sim/random/pair-keys.ts';
 import type { RandomSource } from '../../sim/random/random-source.ts';
@@ -74,8 +74,8 @@ describe('a random stream', () => {
     }
   });
 
-  test('every value is in its range', () => {
-    fc.assert(
+  test('every value is in its range', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.integer({ min: 1, max: 2 ** 32 }), fc.integer(), fc.nat(), (seed, n, lo, width) => {
         const stream = new RandomStream(seed, 'range');
         const drawn = stream.int(n);
@@ -139,8 +139,8 @@ describe('keyed random values', () => {
     ]);
   });
 
-  test('a value depends on key, index and lane, and not on earlier values', () => {
-    fc.assert(
+  test('a value depends on key, index and lane, and not on earlier values', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(1_000), fc.nat(5))), fc.nat(2 ** 31), fc.nat(8), (before, index, lane) => {
         const fresh = draws(new KeyedRandom('s', 'l').at(index), lane + 1);
         const used = new KeyedRandom('s', 'l');

@@ -1,5 +1,5 @@
 /** Generates Compose projects that mix the hard forms of the syntax. Each is a map from paths to texts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const one = fc.constantFrom;
 const joined = (item, separator, minLength, maxLength) =>

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { expect } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { composeFileIn, withOverrides } from '../../cli/compose/files.ts';
 import { PROJECT_FILES } from '../../cli/host/project-files.ts';
 import { ATTRIBUTES } from '../../compose/settings/attributes.ts';
@@ -167,7 +167,7 @@ function compare(files, index) {
   return real.error === undefined;
 }
 
-const cases = binary === undefined ? [] : fc.sample(composeCase, { numRuns: CASES, unbiased: true });
+const cases = binary === undefined ? [] : await fc.sample(composeCase, { numRuns: CASES, plugins: [fc.unbiased()] });
 for (let first = 0; first < CASES; first += BATCH)
   realTest(`generated projects from number ${first} on are read as Compose reads them`, needs, () => {
     const accepted = cases.slice(first, first + BATCH).filter((files, i) => compare(files, first + i));

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { resolveScenarios } from '../../cli/load/load-scenario.ts';
 import { scenarioFrom } from '../../cli/load/scenario-source.ts';
 import { designSchema } from '../../design/index.ts';
@@ -96,13 +96,13 @@ test('a search file of a bundled scenario gets the current names, also in its re
   expect(parseSearchFile({ ...renamed, file: 'own.ts' }, 'a.json').scenario).toBe(OLD.scenario);
 });
 
-test('the migration accepts any JSON, and changes nothing the second time', () => {
+test('the migration accepts any JSON, and changes nothing the second time', async () => {
   const stored = fc.oneof(
     fc.jsonValue(),
     fc.dictionary(fc.string(), fc.jsonValue()).map((fields) => ({ ...OLD, version: '0.2.0', ...fields })),
   );
   for (const migrate of [migrateRepro, migrateSearchFile])
-    fc.assert(fc.property(stored, (value) => void expect(migrate(migrate(value))).toEqual(migrate(value))));
+    await fc.assert(fc.property(stored, (value) => void expect(migrate(migrate(value))).toEqual(migrate(value))));
 });
 
 describe('a known finding with old names', () => {

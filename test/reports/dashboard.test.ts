@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { binAt, binLength, chooseBins, totalsPerBin, type Series } from '../../reports/base/time-bins.ts';
 import { timeTicks } from '../../reports/dashboard/axes.ts';
 import { chartSvg } from '../../reports/dashboard/chart.ts';
@@ -228,9 +228,9 @@ checks:
     }
   });
 
-  test('has bounded bins and ticks for a run of any length, and resampling keeps totals', () => {
+  test('has bounded bins and ticks for a run of any length, and resampling keeps totals', async () => {
     const values = fc.array(fc.nat(100), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1e6 }),
         fc.nat(7),

@@ -1,7 +1,7 @@
 /** Completion and hover help in the workbench's editor. `‸` marks the cursor. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse, stringify } from 'yaml';
 import { designSchema } from '../../design/index.ts';
 import { COMPONENT_TYPES, fieldsOfType } from '../../design/language/component-types.ts';
@@ -26,7 +26,7 @@ const leavesOf = (value: unknown, path: unknown[] = []): unknown[] =>
     ? Object.entries(value).flatMap(([key, one]) => leavesOf(one, [...path, Array.isArray(value) ? Number(key) : key]))
     : [[path, String(value)]];
 
-test('the outline has the paths and values that a YAML parser finds, in block and flow style', () => {
+test('the outline has the paths and values that a YAML parser finds, in block and flow style', async () => {
   const word = fc.stringMatching(/^[a-z]{1,4}( [a-z]{1,3}|, a|: b| #c|\.1)?$/);
   const { map } = fc.letrec((tie) => ({
     value: fc.oneof({ maxDepth: 3 }, word, tie('map'), fc.array(tie('value'), { minLength: 1, maxLength: 3 })),
@@ -37,7 +37,7 @@ test('the outline has the paths and values that a YAML parser finds, in block an
     indentSeq: fc.boolean(),
     indent: fc.constantFrom(2, 4),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(map, style, (value, options) => {
       const text = stringify(value, options);
       const values = outlineOf(text).filter(({ role }) => role !== 'key');
@@ -46,7 +46,7 @@ test('the outline has the paths and values that a YAML parser finds, in block an
   );
 });
 
-test('any position of any text can be completed and described without an error', () => {
+test('any position of any text can be completed and described without an error', async () => {
   const piece = fc.constantFrom(
     ...'{}[],:#"\'-&!|\n\t\r '.split(''),
     ': ',
@@ -56,7 +56,7 @@ test('any position of any text can be completed and described without an error',
     'calls',
     SHOP,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 25 }), fc.nat(), (pieces, position) => {
       const text = pieces.join('');
       const offset = position % (text.length + 1);

@@ -1,5 +1,5 @@
 /** Generates short YAML designs with up to two faults, each on any component or node that a run lists. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { topologyOf } from '../../sim/index.ts';
 import { designText, subsystems } from '../design/verdicts/design-arbitrary.ts';

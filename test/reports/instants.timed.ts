@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describeInBrowser } from '../support/browser.ts';
 import { pace } from '../support/pace.ts';
 import { reportTiming } from '../support/report-timing.ts';
@@ -40,7 +40,7 @@ describeInBrowser('replay in the browser', (browser) => {
     // The machine may be busy, so take the best of three rounds, each with different times.
     let longest = Infinity;
     for (let round = 0; round < 3 && longest >= 1_000; round++) {
-      const shares = fc.sample(fc.double({ min: 0, max: 1, noNaN: true }), { numRuns: 20, seed: round });
+      const shares = await fc.sample(fc.double({ min: 0, max: 1, noNaN: true }), { numRuns: 20, seed: round });
       const took: number[] = [];
       for (const share of shares) took.push(await page.evaluate(scrubTo, share));
       longest = Math.max(...took);

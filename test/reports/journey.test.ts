@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
 import { wordChanges } from '../../reports/base/word-diff.ts';
 
@@ -65,11 +65,11 @@ describe('a journey', () => {
   });
 });
 
-test('a word diff reproduces both texts', () => {
+test('a word diff reproduces both texts', async () => {
   const text = fc
     .array(fc.constantFrom('web', ' ', '\n', '{', '}', 'instances:', '2'), { maxLength: 30 })
     .map((words) => words.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (before, after) => {
       const changes = wordChanges(before, after);
       const without = (is: string): string =>

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonChunks } from '../../reports/formats/json-chunks.ts';
 
 const replacer = (_key: string, value: unknown): unknown => (value instanceof Map ? { Map: [...value] } : value);
 
-test('the JSON chunks add up to the output of JSON.stringify @slow', () => {
+test('the JSON chunks add up to the output of JSON.stringify @slow', async () => {
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 5 },
@@ -20,7 +20,7 @@ test('the JSON chunks add up to the output of JSON.stringify @slow', () => {
       fc.array(fc.tuple(fc.string(), tie('value'))).map((pairs) => new Map(pairs)),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(value, fc.nat(4), fc.constantFrom(0, 2), (given, depth, indent) => {
       const whole = { given };
       expect([...jsonChunks(whole, { replacer, indent }, depth)].join('')).toBe(

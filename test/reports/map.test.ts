@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nodeAt } from '../../reports/map/snapshot.ts';
 import { mapSvg } from '../../reports/map/svg.ts';
 import { frameOf } from '../../reports/map/frame.ts';
@@ -43,8 +43,8 @@ const graphs = fc.integer({ min: 1, max: 12 }).chain((count) => {
 const SPACING = { gap: 10, passing: 4, perRow: 3 };
 
 describe('the layout of a map', () => {
-  test('has no overlapping boxes, and no arrows through boxes', () => {
-    fc.assert(
+  test('has no overlapping boxes, and no arrows through boxes', async () => {
+    await fc.assert(
       fc.property(graphs, ({ boxes, arrows }) => {
         const { boxes: placed, arrows: ways, size } = layoutOf(boxes, arrows, SPACING);
         const spots = placed.map((spot, i) => ({ ...spot, half: (boxes[i]?.size ?? 0) / 2 }));
@@ -61,8 +61,8 @@ describe('the layout of a map', () => {
     );
   });
 
-  test('routes acyclic arrows forwards, through every intermediate layer', () => {
-    fc.assert(
+  test('routes acyclic arrows forwards, through every intermediate layer', async () => {
+    await fc.assert(
       fc.property(graphs, ({ boxes, arrows }) => {
         const onwards = arrows.map(({ from, to, weight }) => ({
           from: Math.min(from, to),

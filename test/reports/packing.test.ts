@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { septetBytes, septetText } from '../../reports/packing/septets.ts';
 import { decodeWords, encodeWords } from '../../reports/packing/word-codes.ts';
 
@@ -10,8 +10,8 @@ const anyBytes = fc.oneof(
 );
 
 describe('the septet encoding', () => {
-  test('round-trips all bytes', () => {
-    fc.assert(
+  test('round-trips all bytes', async () => {
+    await fc.assert(
       fc.property(anyBytes, (bytes) => {
         expect([...septetBytes(septetText(bytes))]).toEqual([...bytes]);
       }),
@@ -19,8 +19,8 @@ describe('the septet encoding', () => {
     );
   });
 
-  test('contains nothing that an HTML parser alters, and adds at most one seventh to the size', () => {
-    fc.assert(
+  test('contains nothing that an HTML parser alters, and adds at most one seventh to the size', async () => {
+    await fc.assert(
       fc.property(anyBytes, (bytes) => {
         const text = septetText(bytes);
         expect(text).not.toMatch(/[\0\r<]|[\u0080-\u009f\u00ad\u200b-\u200f\u2028-\u202e\ud800-\udfff\ufeff]/);
@@ -32,9 +32,9 @@ describe('the septet encoding', () => {
   });
 });
 
-test('word codes round-trip any text that their dictionary can hold', () => {
+test('word codes round-trip any text that their dictionary can hold', async () => {
   const distinct = (length) => Array.from({ length }, (_, i) => String.fromCodePoint(0x4e00 + i)).join(' ');
-  const texts = fc.sample(fc.string({ unit: 'binary' }), 100).map((text) => `${text}someName\n`.repeat(7));
+  const texts = (await fc.sample(fc.string({ unit: 'binary' }), 100)).map((text) => `${text}someName\n`.repeat(7));
   for (const text of [...texts, '', '\ufeff', distinct(2_160)]) expect(decodeWords(encodeWords(text))).toBe(text);
   expect(encodeWords('variable '.repeat(100)).length).toBe(209);
   expect(encodeWords(distinct(2_161))).toBeUndefined();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { htmlReport, markdownReport, stepsOf, suiteIndex } from '../../reports/index.ts';
 import type { NecessityRow } from '../../sim/search/shrinking/necessity.ts';
 import { pageAssets } from '../support/page-assets.ts';
@@ -26,11 +26,11 @@ const contents = (document: string, tag: string): string[] =>
   [...document.matchAll(new RegExp(`<${tag}>([\\s\\S]*?)</${tag}>`, 'g'))].map((match) => match[1] as string);
 
 describe('the Content Security Policy', () => {
-  test('has hashes that match known vectors and another implementation', () => {
+  test('has hashes that match known vectors and another implementation', async () => {
     expect(contentSecurityPolicy([''], ['abc'])).toContain(
       "script-src 'sha256-47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU='; style-src 'sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0='",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) =>
         contentSecurityPolicy([text], []).includes(`script-src 'sha256-${sha256(text)}'; style-src 'none'`),
       ),
@@ -219,9 +219,9 @@ describe('the report header', () => {
 });
 
 describe('embedded data', () => {
-  test('varints round-trip every integer in range', () => {
+  test('varints round-trip every integer in range', async () => {
     const whole = fc.integer({ min: -(2 ** 51), max: 2 ** 51 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(whole), (numbers) => {
         const writer = new VarintWriter();
         for (const number of numbers) writer.write(number);
@@ -231,8 +231,8 @@ describe('embedded data', () => {
     );
   });
 
-  test('base64 matches another implementation', () => {
-    fc.assert(
+  test('base64 matches another implementation', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 50 }), (bytes) => base64(bytes) === Buffer.from(bytes).toString('base64')),
     );
   });
@@ -246,7 +246,7 @@ describe('embedded data', () => {
     expect(read.strings).toEqual(trace.strings);
   });
 
-  test('arbitrary payloads round-trip', () => {
+  test('arbitrary payloads round-trip', async () => {
     const trace = staleRead().result.trace as TraceData;
     const piece = fc.oneof(
       fc.constantFrom(
@@ -268,7 +268,7 @@ describe('embedded data', () => {
       fc.string(),
     );
     const text = fc.array(piece, { maxLength: 6 }).map((pieces) => pieces.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.option(text), { minLength: 19, maxLength: 19 }), (texts) => {
         const detail = Object.fromEntries(texts.flatMap((one, i) => (one === null ? [] : [[i + 1, one]])));
         expect(Object.fromEntries(unpackTrace(packTrace({ ...trace, detail })).detail)).toEqual(detail);

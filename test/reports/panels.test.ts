@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nonlinearAxis } from '../../reports/html/nonlinear-axis.ts';
 import { chartsOf } from '../../reports/views/charts.ts';
 import { headline } from '../../explain/facts/headline.ts';
@@ -107,9 +107,9 @@ describe('client operations', () => {
 });
 
 describe('the axis of the operations chart', () => {
-  test('preserves the order of all times and stays within its range', () => {
+  test('preserves the order of all times and stays within its range', async () => {
     const instants = fc.array(fc.integer({ min: 0, max: 1e9 }), { minLength: 1, maxLength: 120 });
-    fc.assert(
+    await fc.assert(
       fc.property(instants, fc.array(fc.integer({ min: 0, max: 1e9 })), (marks, asked) => {
         const axis = nonlinearAxis(marks);
         const places = [...marks, ...asked].sort((a, b) => a - b).map((at) => axis.place(at));
@@ -227,9 +227,9 @@ describe('a node’s local clock', () => {
     fc.record({ what: fc.constant('freeze' as const), by: fc.constant(0) }),
   );
 
-  test('is reconstructed from its changes to match every reading', () => {
+  test('is reconstructed from its changes to match every reading', async () => {
     const acts = fc.array(fc.tuple(bend, fc.integer({ min: 1, max: 3_000_000 })), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(acts, fc.constantFrom(0, 250), fc.constantFrom(0, -7_000), (steps, driftPpm, offset) => {
         const virtual = { now: 0 };
         const clock = new NodeClock(virtual, { driftPpm, offset }, true);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { causalPast } from '../../explain/facts/causal-past.ts';
 import {
   editableFields,
@@ -130,12 +130,12 @@ describe('states reconstructed from patches', () => {
 });
 
 describe('the causal past', () => {
-  test('is everything reachable through causes, sends and earlier events on the same node', () => {
+  test('is everything reachable through causes, sends and earlier events on the same node', async () => {
     const rows = fc.array(fc.record({ node: fc.integer({ min: -1, max: 3 }), back: fc.nat(6), far: fc.nat(6) }), {
       minLength: 1,
       maxLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(rows, fc.nat(39), (made, pick) => {
         const columns = {
           node: made.map(({ node }) => node),

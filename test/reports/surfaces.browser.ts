@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Page } from 'playwright-core';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { run, type RunResult } from '../../sim/index.ts';
@@ -71,7 +71,7 @@ const inWorkbench = (page: Page, name: string) =>
 describeInBrowser('all surfaces agree @long', (browser) => {
   async function disagreementsIn(folder: string, first: number, count: number): Promise<readonly string[]> {
     const seed = (fc.readConfigureGlobal().seed ?? Date.now()) + first;
-    const all = fc.sample(faultyDesigns, { numRuns: count, seed }).map((text, i) => {
+    const all = (await fc.sample(faultyDesigns, { numRuns: count, seed })).map((text, i) => {
       const name = `design-${first + i}`;
       return { name, text, path: join(folder, `${name}.yaml`), library: inLibrary(name, text) };
     });

@@ -1,6 +1,6 @@
 /** The terminal leads with the answer, and wraps only sentences. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { entryText, markdownReport, PLAIN, searchMarkdown, searchText } from '../../reports/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { run, scheduleJson } from '../../sim/index.ts';
@@ -59,8 +59,11 @@ test('toHold prints the steps of an unrecorded run too, and says how to get thos
   expect(orreryMatchers.toHold({ ...result, trace: undefined }).message()).toMatch(/^1\. [^]*record: true/m);
 });
 
-test('fast-check prints a schedule as code, with the JSON for --faults', () => {
-  const [faults] = fc.sample(faultSchedules(named('split-brain'), { strategy: 'reactive' }), { seed: 1, numRuns: 1 });
+test('fast-check prints a schedule as code, with the JSON for --faults', async () => {
+  const [faults] = await fc.sample(faultSchedules(named('split-brain'), { strategy: 'reactive' }), {
+    seed: 1,
+    numRuns: 1,
+  });
   expect(fc.stringify(faults)).toBe(`parseSchedule(${JSON.stringify(scheduleJson(faults))})`);
   expect(fc.stringify(faults)).not.toContain(String(2 ** 52));
 });

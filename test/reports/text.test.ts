@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { printable } from '../../explain/base/printable.ts';
 import {
   githubReport,
@@ -58,8 +58,8 @@ function wellFormed(xml: string): boolean {
 }
 
 describe('untrusted text', () => {
-  test('printable text never contains control characters, direction marks or lone surrogates', () => {
-    fc.assert(fc.property(hostile, (text) => !/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(printable(text))));
+  test('printable text never contains control characters, direction marks or lone surrogates', async () => {
+    await fc.assert(fc.property(hostile, (text) => !/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(printable(text))));
   });
 
   test('ordinary text in any writing system is unchanged', () => {
@@ -149,8 +149,8 @@ describe('junit', () => {
     expect([...seen]).toEqual(['testsuites', 'testsuite', 'testcase', 'system-out', 'failure', 'error']);
   });
 
-  test('is well formed for arbitrary names', () => {
-    fc.assert(
+  test('is well formed for arbitrary names', async () => {
+    await fc.assert(
       fc.property(hostile, (text) => wellFormed(junitReport([entry(text), { ...broken, error: text }]))),
       { numRuns: 60 },
     );
@@ -167,8 +167,8 @@ describe('github', () => {
     expect(githubReport([{ ...held, result: { ...heldRun(), faults: [] } }])).toBe('');
   });
 
-  test('text cannot start a workflow command', () => {
-    fc.assert(
+  test('text cannot start a workflow command', async () => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         const lines = githubReport([entry(text), { ...broken, error: text }]).split('\n');
         return (

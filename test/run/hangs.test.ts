@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertHolds } from '../../entries/test.ts';
 import { always, asyncNodes, ConfigError, defineScenario, explore, holds, inOwnTurn, run } from '../../sim/index.ts';
 import { profileNamed, parseSchedule } from '../../sim/index.ts';
@@ -13,6 +13,7 @@ import { orderRules } from '../../sim/world/director.ts';
 import { scenarioRuns } from '../../testing/index.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
+import { runDetails } from '../support/run-details.ts';
 
 const out = temporaryFolder('hangs');
 const LINE = /^hangs\.test\.ts:\d+: w \(worker\)/;
@@ -161,10 +162,10 @@ describe('a loop @slow', () => {
   });
 
   test('is shrunk by fast-check', () =>
-    inOwnTurn(() => {
+    inOwnTurn(async () => {
       const scenario = locking();
       const property = fc.property(scenarioRuns(scenario), (options) => void run(scenario, options));
-      const { counterexample, errorInstance } = fc.check(property, { seed: 1 });
+      const { counterexample, errorInstance } = await runDetails(property, { seed: 1 });
       expect(errorInstance.message).toMatch(LINE);
       expect(counterexample[0].faults).toHaveLength(1);
     }));

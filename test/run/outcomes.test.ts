@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError, SimulationError } from '../../sim/index.ts';
 import { compareExpectation } from '../../sim/run/expectation-outcome.ts';
 import { baselineRun, rerunOf } from '../../sim/run/rerun.ts';
 
-test('an expectation is met exactly if every check has a status that it accepts', () => {
+test('an expectation is met exactly if every check has a status that it accepts', async () => {
   const accepted = { required: ['violated'], allowed: ['violated', 'held'], other: ['held'] };
   const check = fc.record({
     role: fc.constantFrom(...Object.keys(accepted)),
@@ -17,7 +17,7 @@ test('an expectation is met exactly if every check has a status that it accepts'
     const isMet = checks.every(({ role, status }) => accepted[role].includes(status));
     expect(compareExpectation(expected, verdicts, []).met).toBe(isMet);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('a rerun that breaks a rule or has invalid parameters gives no evidence, and other errors propagate', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { run } from '../../sim/index.ts';
 import { parseRepro, replay, violationChanges } from '../../sim/run/replay.ts';
 import { replayOptionsOf, reproOf } from '../../sim/run/repro.ts';
@@ -36,7 +36,7 @@ test('a replay names the violated checks that remain, are gone and are new', () 
   expect(changes).toEqual({ remaining: ['c0'], gone: ['c1'], added: ['c2'] });
 });
 
-test('a stored repro restores every option of its run', () => {
+test('a stored repro restores every option of its run', async () => {
   const some = (fields) => fc.subarray(Object.entries(fields)).map(Object.fromEntries);
   const anyOptions = some({
     noise: 'nominal',
@@ -49,7 +49,7 @@ test('a stored repro restores every option of its run', () => {
     const stored = JSON.stringify(reproOf(run(passing, { ...options, operations })));
     expect(replayOptionsOf(parseRepro(JSON.parse(stored)))).toEqual({ ...options, operations });
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 test('a repro records its source and the inputs of its run', () => {

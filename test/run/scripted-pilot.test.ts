@@ -1,6 +1,6 @@
 /** A pilot with fixed faults must give the result of the plain run, or none. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { always, crash, eventually, ms, pause, run, sometimes } from '../../sim/index.ts';
 import { evaluatedPilotRun } from '../../sim/run/pilot-verdicts.ts';
 import { errorOf, finalCheck, scenarioOf, ticker } from './ticking.ts';
@@ -13,7 +13,7 @@ function piloted(scenario, faults, { until = ms(50), most = faults.length, compl
   return evaluatedPilotRun(scenario, { seed: scenario.seed, params: {} }, pilot, complete, changed).result;
 }
 
-test('checks see the same times of faults as in a plain run, whenever they read them', () => {
+test('checks see the same times of faults as in a plain run, whenever they read them', async () => {
   const time = fc.integer({ min: 1, max: 9 }).map((n) => ms(10 * n));
   const anyRun = fc.record({
     spans: fc.array(fc.record({ at: time, for: time }, { requiredKeys: ['at'] }), { minLength: 1, maxLength: 2 }),
@@ -38,7 +38,7 @@ test('checks see the same times of faults as in a plain run, whenever they read 
     expect(seen).toEqual(reads);
   });
   const example = (at) => [{ spans: [{ at, for: ms(10) }], field: 'faults', readFrom: ms(90), until: ms(10) }];
-  fc.assert(property, { numRuns: 60, examples: [example(ms(20)), example(ms(60))] });
+  await fc.assert(property, { numRuns: 60, examples: [example(ms(20)), example(ms(60))] });
   expect(answers).toEqual(new Set([undefined, 'held', 'violated', 'undecided']));
 });
 

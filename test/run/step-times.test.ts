@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crash, ms, NEVER, parseSchedule, pause, reproOf, restart, rollingRestart, run } from '../../sim/index.ts';
 import { resolveSteps } from '../../sim/run/resolve-steps.ts';
 import { errorOf, idle, scenarioOf, ticker } from './ticking.ts';
@@ -20,7 +20,7 @@ function instantOf({ nth = 1, since = 0, delay = 1, deadline = Infinity }, after
   return (tick ?? Infinity) + delay;
 }
 
-test('a fault starts after its step, and a run in which it is still due is undecided', () => {
+test('a fault starts after its step, and a run in which it is still due is undecided', async () => {
   const property = fc.property(anyStep, (step) => {
     const { faults, status } = run(scenario, { faults: [pause({ node: 'a', after: { ...TICK, ...step }, for: 1 })] });
     const start = instantOf(step);
@@ -28,10 +28,10 @@ test('a fault starts after its step, and a run in which it is still due is undec
     expect(faults.map(({ at }) => at)).toEqual(isLeftOut ? [] : [Math.min(start, NEVER)]);
     expect(status).toBe(isLeftOut || start < ms(100) ? 'held' : 'undecided');
   });
-  fc.assert(property, { numRuns: 60, examples: [[{ since: ms(90), delay: ms(10) }], [{ deadline: ms(10) }]] });
+  await fc.assert(property, { numRuns: 60, examples: [[{ since: ms(90), delay: ms(10) }], [{ deadline: ms(10) }]] });
 });
 
-test('a fault ends after its step or at its deadline, and a fault that waits for that end follows it', () => {
+test('a fault ends after its step or at its deadline, and a fault that waits for that end follows it', async () => {
   const property = fc.property(time(60), anyStep, (at, step) => {
     const { deadline = Infinity } = step;
     fc.pre(at < deadline);
@@ -50,7 +50,7 @@ test('a fault ends after its step or at its deadline, and a fault that waits for
     [ms(60), { nth: 5 }],
     [ms(60), { nth: 4 }],
   ];
-  fc.assert(property, { numRuns: 60, examples });
+  await fc.assert(property, { numRuns: 60, examples });
 });
 
 const FIRST = { id: 'A', at: ms(15) };

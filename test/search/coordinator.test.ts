@@ -1,6 +1,6 @@
 /** The coordinator of a search, driven with invented results: when it stops, what it spends, and what it ignores. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Coordinator } from '../../sim/search/coordinator.ts';
 import { NO_COVERAGE } from '../../sim/search/coverage/coverage.ts';
 import { wantedKey } from '../../sim/search/results/findings.ts';
@@ -145,17 +145,22 @@ describe('the summary @slow', () => {
     .tuple(fc.array(schedule, { size: 'medium' }), fc.constantFrom({}, { stopsEarly: false }, { bail: true }))
     .map(([all, options]) => system((index) => all[index], { count: 120, ...options }));
 
-  test('does not depend on the number of workers, or on the order of their results', () => {
-    fc.assert(
-      fc.property(systems, fc.integer({ min: 1, max: 5 }), fc.infiniteStream(fc.nat()), (one, workers, picks) => {
-        const parallel = finishInParallel(one, workers, (count) => picks.next().value % count);
-        expect(parallel.summary(SUBJECT)).toEqual(finish(one).summary(SUBJECT));
-      }),
+  test('does not depend on the number of workers, or on the order of their results', async () => {
+    await fc.assert(
+      fc.property(
+        systems,
+        fc.integer({ min: 1, max: 5 }),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        (one, workers, picks) => {
+          const parallel = finishInParallel(one, workers, (count) => picks.next().value % count);
+          expect(parallel.summary(SUBJECT)).toEqual(finish(one).summary(SUBJECT));
+        },
+      ),
     );
   });
 
-  test('does not depend on the point from which a search was resumed', () => {
-    fc.assert(
+  test('does not depend on the point from which a search was resumed', async () => {
+    await fc.assert(
       fc.property(systems, fc.nat(60), (one, tasks) => {
         const earlier = finish(one, one.start(), tasks);
         const resumed = one.start();

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { joinedLogs, ownsBatch, wantedRuns } from '../../sim/search/results/experiment-log.ts';
 import { resultsOf } from '../../sim/search/results/experiment-summary.ts';
 import '../support/property-seed.ts';
@@ -34,8 +34,8 @@ function logOf(plan, owns, picks = [0]) {
   }
 }
 
-test('a finding is the first of three suspects of its cause that repeats, for any order of runs and any shards', () => {
-  fc.assert(
+test('a finding is the first of three suspects of its cause that repeats, for any order of runs and any shards', async () => {
+  await fc.assert(
     fc.property(plans, fc.array(fc.nat(9), { minLength: 1 }), fc.integer({ min: 2, max: 4 }), (plan, picks, of) => {
       const named = plan.flatMap((own, batch) => own.map((one, i) => ({ ...one, name: `x${batch}-${i}` })));
       const expected = named.filter((one, i) => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { conditionsOf, siblingSeed, withExtension } from '../../sim/base/run-seed.ts';
 import { eventually, finalState, ms, parseSchedule, replay, run, s } from '../../sim/index.ts';
 import { notice, peers, searched } from './storm-scenarios.ts';
@@ -72,7 +72,7 @@ describe('the extension in a seed', () => {
     expect(run(peers(), { seed: 'a/+0s' }).digest).toBe(run(peers(), { seed: 'a' }).digest);
   });
 
-  test('is read back exactly, also from a sibling', () => {
+  test('is read back exactly, also from a sibling', async () => {
     const extensions = fc.record({
       by: fc.oneof(
         fc.nat(),
@@ -81,7 +81,7 @@ describe('the extension in a seed', () => {
       ),
       hasLoad: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), extensions, (name, extension) => {
         const seed = withExtension(`${name}/storm1`, extension);
         expect(conditionsOf(seed).base).toBe(`${name}/storm1`);

@@ -1,6 +1,6 @@
 /** How findings form groups, and which failures a search shrinks. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import { groupEntries } from '../../reports/search/failure-groups.ts';
 import { searchReport } from '../../reports/search/search-report.ts';
@@ -82,12 +82,12 @@ function investigated(failures, options, workers) {
 
 test.each([{ isFrugal: true }, { objectives: ['a', 'b'] }])(
   'with %j, only examples are shrunk, for any workers @slow',
-  (options) => {
+  async (options) => {
     const failure = fc.record({
       violated: fc.subarray(['a', 'b'], { minLength: 1 }),
       causes: fc.shuffledSubarray([...'pqrstuvwxyz'], { minLength: 1, maxLength: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(failure, { size: 'medium' }), fc.integer({ min: 2, max: 6 }), (failures, workers) => {
         const { found, runs } = investigated(failures, options, 1);
         expect(investigated(failures, options, workers)).toEqual(investigated(failures, options, 1));

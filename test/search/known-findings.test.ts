@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseKnownFile } from '../../harness/load/known-file.ts';
 import { originText, withoutText } from '../../reports/search/finding-text.ts';
 import { searchJunit } from '../../reports/search/formats.ts';
@@ -352,7 +352,7 @@ describe('the file', () => {
     expect(() => parseKnownFile(good + good.replace(from, to), 'f')).toThrow(expect.objectContaining({ field }));
   });
 
-  test('reads back every entry that a search prints', () => {
+  test('reads back every entry that a search prints', async () => {
     const text = fc
       .array(fc.integer({ min: 0, max: 0x2fff }), { minLength: 1 })
       .map((codes) => String.fromCodePoint(...codes))
@@ -364,10 +364,10 @@ describe('the file', () => {
         { scenario: '404', check, violation, faults: [], reason: 'T-1' },
       ]);
     });
-    fc.assert(property, { seed: 70, numRuns: 100 });
+    await fc.assert(property, { seed: 70, numRuns: 100 });
   });
 
-  test('is either read or rejected with a ConfigError after any edit @slow', () => {
+  test('is either read or rejected with a ConfigError after any edit @slow', async () => {
     const property = fc.property(fc.nat(good.length), fc.nat(12), fc.string(), (at, length, inserted) => {
       try {
         for (const { reason } of parseKnownFile(good.slice(0, at) + inserted + good.slice(at + length), 'f').entries)
@@ -376,6 +376,6 @@ describe('the file', () => {
         expect(error).toBeInstanceOf(ConfigError);
       }
     });
-    fc.assert(property, { seed: 70, numRuns: 300 });
+    await fc.assert(property, { seed: 70, numRuns: 300 });
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   always,
   checkDeterminism,
@@ -123,7 +123,7 @@ describe('the shrinker', () => {
     expect(gone?.trial.faults).toEqual([expect.objectContaining({ kind: 'crash', node: 'n1' })]);
   });
 
-  test('its result violates the same check, has at most two faults, and replays to the same digest @slow', () => {
+  test('its result violates the same check, has at most two faults, and replays to the same digest @slow', async () => {
     const when = { at: fc.integer({ min: 0, max: s(7) }), for: fc.integer({ min: ms(1), max: s(4) }) };
     const node = fc.constantFrom('n1', 'n2', 'n3', 'n4');
     const fault = fc.oneof(
@@ -133,7 +133,7 @@ describe('the shrinker', () => {
       fc.record({ groups: fc.constant([['n1'], ['n2', 'n3']]), ...when }).map(partition),
     );
     let failing = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fault, { minLength: 1, maxLength: 7 }),
         fc.integer({ min: 0, max: 200 }),

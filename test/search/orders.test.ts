@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
 import { ms } from '../../sim/base/time.ts';
 import { always, eventually } from '../../sim/check/states.ts';
@@ -157,8 +157,8 @@ describe('a run', () => {
     }
   });
 
-  test('conserves messages and is the same when recorded, in any order @slow', () => {
-    fc.assert(
+  test('conserves messages and is the same when recorded, in any order @slow', async () => {
+    await fc.assert(
       fc.property(orders, ({ rules, taken }) => {
         const order = { ...orderRules(rules), taken };
         const params = { gap: '100ms', limit: 30 };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseFault, type Fault } from '../../sim/faults/core/fault.ts';
 import { faultJson } from '../../sim/faults/core/fault-json.ts';
 import { crash, isolate, partition, pause } from '../../sim/faults/constructors/index.ts';
@@ -19,12 +19,12 @@ import { anyFault } from '../faults/arbitraries.ts';
 const NODES = ['a', 'b', 'c'];
 
 describe('delta debugging', () => {
-  test('it finds exactly the necessary elements if all others are irrelevant', () => {
+  test('it finds exactly the necessary elements if all others are irrelevant', async () => {
     const cases = fc.tuple(
       fc.integer({ min: 0, max: 30 }),
       fc.array(fc.integer({ min: 0, max: 29 }), { maxLength: 4 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([size, wanted]) => {
         const items = Array.from({ length: size }, (_, i) => i);
         const needed = [...new Set(wanted.filter((n) => n < size))].sort((x, y) => x - y);
@@ -34,8 +34,8 @@ describe('delta debugging', () => {
     );
   });
 
-  test('its result is 1-minimal', () => {
-    fc.assert(
+  test('its result is 1-minimal', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.array(fc.integer({ min: 0, max: 11 }), { minLength: 1, maxLength: 3 }), {
           minLength: 1,
@@ -53,8 +53,8 @@ describe('delta debugging', () => {
     );
   });
 
-  test('binary search finds the smallest number that satisfies a monotonic predicate, given enough tries', () => {
-    fc.assert(
+  test('binary search finds the smallest number that satisfies a monotonic predicate, given enough tries', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000 }), fc.integer({ min: 1, max: 1_000 }), (low, wanted) => {
         const high = Math.max(low, wanted) + 1_000;
         expect(smallestAccepted(low, high, (n) => n >= wanted, { tries: 20 })).toBe(Math.max(low, wanted));
@@ -66,8 +66,8 @@ describe('delta debugging', () => {
 describe('weaker faults', () => {
   const read = (fault: Record<string, unknown>): Fault => parseFault({ ...fault, id: 'F1' }, 'fault');
 
-  test('every weaker form is a valid fault with the same id, and is neither longer nor earlier', () => {
-    fc.assert(
+  test('every weaker form is a valid fault with the same id, and is neither longer nor earlier', async () => {
+    await fc.assert(
       fc.property(anyFault, (json) => {
         const fault = read(json);
         for (const weaker of weakerThan(fault, NODES)) {
@@ -99,9 +99,9 @@ describe('weaker faults', () => {
     expect(weaker).toHaveLength(1);
   });
 
-  test('weakening terminates, whichever steps are taken', () => {
-    fc.assert(
-      fc.property(anyFault, fc.infiniteStream(fc.nat()), (json, choices) => {
+  test('weakening terminates, whichever steps are taken', async () => {
+    await fc.assert(
+      fc.property(anyFault, fc.iterator(fc.nat(), { minLength: Infinity }), (json, choices) => {
         let fault: Fault | undefined = read(json);
         let steps = 0;
         for (const choice of choices) {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   explore,
   FAULT_FAMILIES,
@@ -238,8 +238,8 @@ describe('coverage', () => {
     mixes: by(fc.record({ runs: n, begun: n, ok: n })),
   });
 
-  test('merging is associative and commutative, with the empty coverage as identity', () => {
-    fc.assert(
+  test('merging is associative and commutative, with the empty coverage as identity', async () => {
+    await fc.assert(
       fc.property(coverage, coverage, coverage, (a, b, c) => {
         expect(mergeCoverage(mergeCoverage(a, b), c)).toEqual(mergeCoverage(a, mergeCoverage(b, c)));
         expect(JSON.stringify(mergeCoverage(a, b))).toBe(JSON.stringify(mergeCoverage(b, a)));

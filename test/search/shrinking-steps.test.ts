@@ -1,6 +1,6 @@
 /** The candidates that the shrinker tries, and the searches among them. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseFault } from '../../sim/faults/core/fault.ts';
 import { smallestAccepted } from '../../sim/search/shrinking/bisect.ts';
 import { ddmin } from '../../sim/search/shrinking/ddmin.ts';

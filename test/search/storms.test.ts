@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { highWatermark } from '../../bench/deep-bugs/high-watermark.ts';
 import { tornTail } from '../../bench/deep-bugs/torn-tail.ts';
 import {
@@ -18,6 +18,7 @@ import {
 } from '../../sim/index.ts';
 import { faultSchedules, scenarioRuns, seeds } from '../../testing/index.ts';
 import { missedSlo, notice, peers, searched } from './storm-scenarios.ts';
+import { runDetails } from '../support/run-details.ts';
 
 const spaceOf = (scenario, options = {}) =>
   new SearchSpace(scenario, { seed: '1', profile: profileNamed('mixed'), strategy: 'storm', ...options });
@@ -159,7 +160,7 @@ describe('a list of messages', () => {
 
 describe('the storms of fast-check', () => {
   const check = (scenario, arbitrary) =>
-    fc.check(
+    runDetails(
       fc.property(arbitrary, (options) => run(scenario, options).status === 'held'),
       { seed: 1 },
     );
@@ -168,22 +169,25 @@ describe('the storms of fast-check', () => {
   test.each([
     ['scenarioRuns', scenarioRuns, s(9.8)],
     ['faultSchedules', withAnySeed, s(6)],
-  ])('reach late moments with %s, and let a correct system pass @slow', (_, arbitraryOf, at) => {
+  ])('reach late moments with %s, and let a correct system pass @slow', async (_, arbitraryOf, at) => {
     const broken = notice(() => at);
     const fixed = notice(() => at, { repeats: true });
-    expect(check(broken, arbitraryOf(broken)).counterexample[0].faults).toHaveLength(1);
-    expect(check(fixed, arbitraryOf(fixed)).failed).toBe(false);
+    expect((await check(broken, arbitraryOf(broken))).counterexample[0].faults).toHaveLength(1);
+    expect((await check(fixed, arbitraryOf(fixed))).failed).toBe(false);
   });
 
-  test('shrink to a few faults @slow', () => {
-    const { counterexample } = check(tornTail, scenarioRuns(tornTail, { strategy: 'storm', params: { fixed: false } }));
+  test('shrink to a few faults @slow', async () => {
+    const { counterexample } = await check(
+      tornTail,
+      scenarioRuns(tornTail, { strategy: 'storm', params: { fixed: false } }),
+    );
     expect(counterexample[0].faults.length).toBeLessThanOrEqual(6);
   });
 
-  test('never meet an SLO', () => {
+  test('never meet an SLO', async () => {
     const scenario = peers({ checks: () => [missedSlo, always('all is well', () => true)] });
     expect(() => faultSchedules(scenario, { strategy: 'storm' })).toThrow(ConfigError);
-    const [options] = fc.sample(scenarioRuns(scenario, { strategy: 'storm', profile: 'mixed' }), {
+    const [options] = await fc.sample(scenarioRuns(scenario, { strategy: 'storm', profile: 'mixed' }), {
       seed: 1,
       numRuns: 1,
     });

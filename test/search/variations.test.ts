@@ -1,6 +1,6 @@
 /** Variations of a run: reseeding, fixed latencies and limits on operations. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseRepro, replay, reproOf, run, s, type RunOptions, type RunResult } from '../../sim/index.ts';
 import canary from '../../scenarios/canary.ts';
 import leaseDriftDesigns from '../../scenarios/lease-drift.ts';
@@ -47,9 +47,9 @@ describe('latencies without jitter', () => {
 });
 
 describe('operation limits', () => {
-  test('no operation starts at or after the cut-off, and earlier ones are unchanged', () => {
+  test('no operation starts at or after the cut-off, and earlier ones are unchanged', async () => {
     const plain = run(canary, { seed: 'seed' });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: s(5) }), (instant) => {
         const { operations } = run(canary, { seed: 'seed', operations: { before: instant } });
         expect(operations.map(({ invokedAt }) => invokedAt)).toEqual(

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatXml, parseXml } from '../../services/aws/http/xml.ts';
 import { checksumOf } from '../../services/aws/s3/checksums.ts';
 import { parseForm } from '../../services/aws/s3/form-upload.ts';
@@ -18,8 +18,8 @@ const madeOf = (pieces, limits) => fc.array(fc.constantFrom(...pieces), limits).
 const bytes = fc.uint8Array({ minLength: 1 }).map((array) => Buffer.from(array));
 const SECOND = 1e6;
 
-test('XML keeps any text, and a truncated or too deep document is rejected @slow', () => {
-  check(fc.string({ unit: 'binary' }), fc.nat(), (text, cut) => {
+test('XML keeps any text, and a truncated or too deep document is rejected @slow', async () => {
+  await check(fc.string({ unit: 'binary' }), fc.nat(), (text, cut) => {
     const xml = formatXml('A', { B: [text, { C: text }] }, 'urn:a');
     expect(parseXml(xml).children).toMatchObject([{ text }, { children: [{ name: 'C', text }] }]);
     expect(parseXml(xml.slice(0, cut % xml.length))).toBeUndefined();
@@ -29,7 +29,7 @@ test('XML keeps any text, and a truncated or too deep document is rejected @slow
     expect(parseXml(text)).toBeUndefined();
 });
 
-test('no parser throws on malformed input', () => {
+test('no parser throws on malformed input', async () => {
   const pieces = [
     '<a>',
     '</a>',
@@ -48,7 +48,7 @@ test('no parser throws on malformed input', () => {
     '=',
     '&',
   ];
-  check(madeOf(pieces, { maxLength: 30 }), (text) => {
+  await check(madeOf(pieces, { maxLength: 30 }), (text) => {
     parseXml(text);
     decodeChunks(Buffer.from(text));
     parseForm(Buffer.from(text), 'boundary=b');
@@ -56,8 +56,8 @@ test('no parser throws on malformed input', () => {
   });
 });
 
-test('aws-chunked bodies decode for any chunks, with or without signatures', () => {
-  check(fc.array(bytes), fc.constantFrom('', ';chunk-signature=00'), (chunks, extension) => {
+test('aws-chunked bodies decode for any chunks, with or without signatures', async () => {
+  await check(fc.array(bytes), fc.constantFrom('', ';chunk-signature=00'), (chunks, extension) => {
     const framed = chunks.flatMap((chunk) => [`${chunk.length.toString(16)}${extension}\r\n`, chunk, '\r\n']);
     const join = (parts) => Buffer.concat(parts.map((part) => Buffer.from(part)));
     expect(decodeChunks(join([...framed, `0${extension}\r\nX-Sum: a=\r\n\r\n`]))).toEqual({
@@ -68,9 +68,9 @@ test('aws-chunked bodies decode for any chunks, with or without signatures', () 
   });
 });
 
-test('a form yields its fields and any file', () => {
+test('a form yields its fields and any file', async () => {
   const head = (name) => `--edge\r\nContent-Disposition: form-data; name="${name}"; filename="a"\r\n\r\n`;
-  check(bytes, (file) => {
+  await check(bytes, (file) => {
     const body = Buffer.concat([Buffer.from(`${head('Key')}k\r\n${head('file')}`), file, Buffer.from('\r\n--edge--')]);
     expect(parseForm(body, 'multipart/form-data; boundary=edge')).toEqual({
       fields: { key: 'k' },
@@ -104,10 +104,10 @@ test('the digest of message attributes is the one that SQS returns', () => {
   );
 });
 
-test('the pages of a listing contain each key or common prefix once, in the order of UTF-8', () => {
+test('the pages of a listing contain each key or common prefix once, in the order of UTF-8', async () => {
   const text = (limits) => madeOf(['a', 'b', '/', '\uffee', '😀', '😁'], limits);
   const keys = fc.uniqueArray(text({ minLength: 1, maxLength: 4 }), { maxLength: 30, size: 'max' });
-  check(
+  await check(
     keys,
     text({ maxLength: 1 }),
     fc.constantFrom('', '/', 'ab'),
@@ -145,8 +145,8 @@ function open(name, options, settings) {
   };
 }
 
-test('a FIFO queue delivers the start of every group that has no message in flight', () => {
-  check(
+test('a FIFO queue delivers the start of every group that has no message in flight', async () => {
+  await check(
     fc.array(fc.tuple(fc.constantFrom('send', 'receive', 'delete', 'wait'), fc.nat(2)), { maxLength: 60, size: 'max' }),
     (steps) => {
       const { queue, receive } = open('q.fifo', {});

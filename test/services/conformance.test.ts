@@ -1,6 +1,6 @@
 /** What experiments need of every service: a gate in front of it, and a state that can be saved and restored. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { maskedSql } from '../../programs/os/protocols/masks.ts';
 import { simulate } from '../programs/simulate.ts';
 import { withGo } from '../support/go.ts';
@@ -145,7 +145,7 @@ test.each([
   ['ROLLBACK TO SAVEPOINT trx12', 'ROLLBACK TO SAVEPOINT ?'],
 ])('the detail of %s has no values', (statement, masked) => expect(maskedSql(statement)).toBe(masked));
 
-test('the detail of a statement does not depend on its literals', () => {
+test('the detail of a statement does not depend on its literals', async () => {
   const literal = fc.oneof(
     fc.integer().map(String),
     fc.string().map((text) => `'${text.replaceAll("'", "''")}'`),
@@ -153,5 +153,5 @@ test('the detail of a statement does not depend on its literals', () => {
   const property = fc.property(fc.array(literal, { minLength: 1 }), (list) => {
     expect(maskedSql(`delete from t where a in (${list.join(', ')})`)).toBe('delete from t where a in (?)');
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -1,6 +1,6 @@
 import zlib from 'node:zlib';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kafka } from '../../services/kafka/kafka.ts';
 import { APIS } from '../../services/kafka/protocol/apis.ts';
 import { buildBatch, isIntact, placeBatch, recordsOf, splitBatches } from '../../services/kafka/protocol/batch.ts';
@@ -35,9 +35,9 @@ const MESSAGES = Object.values(APIS).flatMap(({ min, max, flexible, request, res
   ),
 );
 
-test('every version of every message survives encoding, and a truncated one is rejected @slow', () => {
+test('every version of every message survives encoding, and a truncated one is rejected @slow', async () => {
   for (const { type, format } of MESSAGES)
-    check(
+    await check(
       fc.property(valuesOf(type, format.version), fc.nat(), (value, cut) => {
         const writer = new Writer();
         encode(type, value, writer, format);
@@ -60,9 +60,9 @@ test('a flexible version has compact lengths, and its tagged fields are skipped'
   expect([decoded, request.remaining]).toEqual([{ group: 'g', generation: 7, memberId: 'm', instanceId: null }, 0]);
 });
 
-test('frames survive any split of the stream, and one above the limit is rejected at its header', () => {
+test('frames survive any split of the stream, and one above the limit is rejected at its header', async () => {
   const header = (length) => new Writer().int(4, length).finish();
-  check(
+  await check(
     fc.property(fc.array(bytes), fc.integer({ min: 1, max: 60 }), (frames, step) => {
       const stream = Buffer.concat(frames.flatMap((frame) => [header(frame.length), frame]));
       const reader = new FrameReader();
@@ -79,14 +79,14 @@ test('frames survive any split of the stream, and one above the limit is rejecte
   expect(() => reader.next()).toThrow(MalformedMessage);
 });
 
-test('a batch keeps its records and its checksum when it gets its place in a log', () => {
+test('a batch keeps its records and its checksum when it gets its place in a log', async () => {
   const field = fc.option(bytes);
   const record = fc.record({
     key: field,
     value: field,
     headers: fc.array(fc.tuple(fc.string(), field), { maxLength: 2 }),
   });
-  check(
+  await check(
     fc.property(fc.array(record, { minLength: 1 }), fc.nat(), fc.nat(), (records, offset, timestamp) => {
       const [batch] = splitBatches(placeBatch(buildBatch(records, 5), offset, 3, timestamp).bytes);
       expect([isIntact(batch), batch.epoch, batch.end]).toEqual([true, 3, offset + records.length]);

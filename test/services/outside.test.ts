@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { httpStub, smtp } from '../../entries/programs.ts';
 import { parseForm } from '../../services/http-stub/call.ts';
 import { routesFrom } from '../../services/http-stub/routes.ts';
@@ -119,7 +119,7 @@ test('forms nest and repeat their fields, whatever the names', () => {
   );
 });
 
-test('MIME decoding restores any text, and accepts any truncation', () => {
+test('MIME decoding restores any text, and accepts any truncation', async () => {
   const property = fc.property(
     fc.string({ unit: 'grapheme' }),
     fc.constantFrom('\r\n', '\n'),
@@ -140,7 +140,7 @@ test('MIME decoding restores any text, and accepts any truncation', () => {
       expect(() => decodeMime(message.slice(0, cut))).not.toThrow();
     },
   );
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 const responding = (response) => () => httpStub({ responses: { 'GET /': response } });

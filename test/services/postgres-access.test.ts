@@ -1,6 +1,6 @@
 /** The tables that statements read and write. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { message } from '../../services/postgres/engine/wire.ts';
 import { SessionAccess, WITHOUT_CATALOG } from '../../services/postgres/sql/access.ts';
 import { PostgresDecoder } from '../../services/postgres/steps.ts';
@@ -144,7 +144,7 @@ test('the COMMIT of a failed transaction writes nothing', () => {
 
 const SEEDED = { seed: 69, numRuns: 200 };
 
-test('finds exactly the tables of nested queries', () => {
+test('finds exactly the tables of nested queries', async () => {
   const combined = (format, ...parts) =>
     fc
       .tuple(...parts)
@@ -170,7 +170,7 @@ test('finds exactly the tables of nested queries', () => {
       combined((one, two) => `(${one}) union (${two})`, tie('query'), tie('query')),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(query, ({ sql, tables }) => {
       expect(shown(newSession().add(sql)())).toBe(shown({ reads: [...new Set(tables)], writes: [] }));
     }),
@@ -178,9 +178,9 @@ test('finds exactly the tables of nested queries', () => {
   );
 });
 
-test('accepts any sequence of tokens', () => {
+test('accepts any sequence of tokens', async () => {
   const words = 'select with as from ( ) [ ] , . ; a "b" update insert into do $$ begin rollback to copy "'.split(' ');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...words), { maxLength: 15, size: 'max' }), (tokens) => {
       const { reads, writes } = newSession().add(tokens.join(' '))();
       expect([...reads, ...writes].every((name) => typeof name === 'string')).toBe(true);

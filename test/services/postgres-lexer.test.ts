@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { contentOf, tokenize } from '../../services/postgres/virtual/lexer.ts';
 import { hostDependence, virtualEdits } from '../../services/postgres/virtual/rewrite.ts';
 
@@ -30,8 +30,8 @@ const rewritten = (sql) =>
   virtualEdits(sql).reduceRight((all, edit) => all.slice(0, edit.start) + edit.text + all.slice(edit.end), sql);
 
 describe('the lexer', () => {
-  test('finds the tokens from which a text was generated', () => {
-    fc.assert(
+  test('finds the tokens from which a text was generated', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(token, space)), (parts) => {
         const sql = parts.map(([one, gap]) => `${one.sql}${gap},`).join('');
         const found = tokenize(sql).filter((_, i) => i % 2 === 0);
@@ -46,8 +46,8 @@ describe('the lexer', () => {
     );
   });
 
-  test('returns ordered tokens and edits for any text', () => {
-    fc.assert(
+  test('returns ordered tokens and edits for any text', async () => {
+    await fc.assert(
       fc.property(text, text, (a, b) => {
         const sql = `do ${a}${b}`;
         for (const spans of [tokenize(sql), virtualEdits(sql)]) {
@@ -82,8 +82,8 @@ describe('the rewriting of the clock', () => {
     expect(rewritten(sql.replace('@', 'CURRENT_DATE'))).toBe(sql.replace('@', DATE));
   });
 
-  test('reaches a body in any quoting, and leaves the strings in it alone', () => {
-    fc.assert(
+  test('reaches a body in any quoting, and leaves the strings in it alone', async () => {
+    await fc.assert(
       fc.property(quoting, fc.constantFrom(...QUOTINGS.slice(0, 3)), text, (outer, inner, data) => {
         const block = (keyword) => `do ${outer(`begin perform ${inner(data)}, ${keyword}; end`)}`;
         expect(rewritten(block('current_date'))).toBe(block(DATE));

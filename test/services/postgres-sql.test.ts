@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { message, MessageReader, ProtocolError } from '../../services/postgres/engine/wire.ts';
 import { decodeValue, encodeValue } from '../../services/postgres/handle/values.ts';
 import { migrationFiles } from '../../services/postgres/migration-files.ts';

@@ -1,6 +1,6 @@
 /** Saving, comparing and restoring the tables of PostgreSQL within a run. */
 import { expect } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { withServer } from '../support/postgres-server.ts';
 import { DUMP, play, TIMEOUT } from './postgres/play.ts';
 
@@ -189,7 +189,7 @@ const transaction = formatted(
 withServer(
   'a restore after random statements gives the same dump, and a second run the same results @slow',
   async () => {
-    const random = fc.sample(transaction, { seed: 69, numRuns: 100 });
+    const random = await fc.sample(transaction, { seed: 69, numRuns: 100 });
     const take = (count) => random.splice(0, count);
     const round = (name) => [
       ...take(2),

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dumpDataset } from '../../services/redis/core/dump.ts';
 import { encodeCommand, encodeReply } from '../../services/redis/protocol/encode.ts';
 import { ReplyParser } from '../../services/redis/protocol/parse.ts';
@@ -68,7 +68,7 @@ withRedis.each([2, 3])(
       const first = ours.findIndex((line, index) => line !== theirs[index]);
       expect(ours[first]).toBe(theirs[first]);
     });
-    await fc.assert(property, { seed: seed + resp, numRuns, includeErrorInReport: true }).finally(() => real.stop());
+    await fc.assert(property, { seed: seed + resp, numRuns }).finally(() => real.stop());
   },
   TIMEOUT,
 );
@@ -95,7 +95,7 @@ function rebuiltFrom(effects) {
 
 test(
   'the effects of any commands, and a dump of the result, rebuild the same dataset @slow',
-  () => {
+  async () => {
     const property = fc.property(commandSequence, (generated) => {
       const { server, connect: open } = testServer({ config: { 'stream-node-max-entries': '3' } });
       const effects = [];
@@ -104,7 +104,7 @@ test(
       expect(datasetOf(rebuiltFrom(effects))).toEqual(datasetOf(server));
       expect(datasetOf(rebuiltFrom(dumpDataset(server)))).toEqual(datasetOf(server));
     });
-    fc.assert(property, { seed, numRuns, includeErrorInReport: true });
+    await fc.assert(property, { seed, numRuns });
   },
   TIMEOUT,
 );

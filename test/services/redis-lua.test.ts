@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeSnapshot, load } from '../../services/redis/persistence/format.ts';
 import { encodeCommand, encodeReply } from '../../services/redis/protocol/encode.ts';
 import { ReplyParser } from '../../services/redis/protocol/parse.ts';
@@ -132,7 +132,7 @@ test('in Redis 7.2 a script can call a blocking command, which returns at once',
   expect(call("'xread', 'block', 0, 'streams', 'x', '$'").message).toMatch(/not allowed with BLOCK/);
 });
 
-test('an AOF that is cut or zeroed anywhere loads a prefix of its whole transactions', () => {
+test('an AOF that is cut or zeroed anywhere loads a prefix of its whole transactions', async () => {
   const server = start();
   const transaction = [['MULTI'], ['INCR', 'a'], ['INCR', 'b'], ['EXEC']].map(encodeCommand).join('');
   const snapshot = encodeSnapshot(server, []);
@@ -143,5 +143,5 @@ test('an AOF that is cut or zeroed anywhere loads a prefix of its whole transact
     expect([cut, cut + 2].map((end) => Math.floor(end / transaction.length))).toContain(count);
     expect(server.read(['MGET', 'a', 'b'])).toEqual(Array(2).fill(count === 0 ? null : String(count)));
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

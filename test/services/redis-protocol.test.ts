@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SortedSet } from '../../services/redis/data/collections.ts';
 import { Dict } from '../../services/redis/data/dict.ts';
 import { encodeCommand, encodeReply } from '../../services/redis/protocol/encode.ts';
@@ -39,10 +39,10 @@ test('malformed requests give the same result for any split', () =>
     expect(parse(new RequestParser(), text, size)).toEqual(parse(new RequestParser(), text));
   }));
 
-test('replies survive any split of the stream', () => {
+test('replies survive any split of the stream', async () => {
   const scalar = fc.oneof(bytes, fc.integer(), fc.constantFrom(null, true, new Status('OK'), new RedisError('ERR a')));
   const nested = fc.oneof(scalar, fc.array(fc.array(scalar)), fc.tuple(bytes, scalar).map(map));
-  check(fc.array(nested, { maxLength: 4 }), chunkSize, (replies, size) => {
+  await check(fc.array(nested, { maxLength: 4 }), chunkSize, (replies, size) => {
     const text = replies.map((reply) => encodeReply(reply, 3)).join('');
     expect(parse(new ReplyParser(), text, size)).toEqual(replies);
   });
@@ -64,8 +64,8 @@ test('a glob matches what the equivalent regular expression matches', () =>
     expect(matchesGlob(pattern, `a${text}`)).toBe(expression.test(`a${text}`));
   }));
 
-test('formatted doubles read back exactly', () => {
-  check(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
+test('formatted doubles read back exactly', async () => {
+  await check(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
     expect([Number(formatG17(value)), Number(formatShortest(value))]).toEqual([value, value]);
   });
   expect([formatG17(1.1), formatShortest(1.1)]).toEqual(['1.1000000000000001', '1.1']);

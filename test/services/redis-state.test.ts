@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { UnrestorableState } from '../../programs/clients/load/service-state.ts';
 import { accessOf } from '../../services/redis/access.ts';
 import { dumpDataset } from '../../services/redis/core/dump.ts';
@@ -21,8 +21,8 @@ function dump(server) {
   return { keys, memory: server.databases.map(({ memory }) => memory) };
 }
 
-test('a restore undoes random commands, also through a newer state @slow', () => {
-  fc.assert(
+test('a restore undoes random commands, also through a newer state @slow', async () => {
+  await fc.assert(
     fc.property(commandSequence, (commands) => {
       const { server, state, connect, advance } = start();
       const part = (i) => commands.slice((i * commands.length) / 3, ((i + 1) * commands.length) / 3);

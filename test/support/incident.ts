@@ -1,5 +1,5 @@
 /** A fault for property tests that drive a world directly. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms } from '../../sim/index.ts';
 import { crash, pause, restart, resume } from '../../sim/world/lifecycle.ts';
 import type { Node } from '../../sim/world/node.ts';

@@ -2,7 +2,7 @@
  * Gives fast-check a fixed seed, so that results are repeatable. `ORRERY_PROPERTY_SEED=N` sets another 32-bit seed, and
  * `ORRERY_PROPERTY_SEED=random` picks a new one for each property.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const asked = process.env['ORRERY_PROPERTY_SEED'] ?? '20261122';
 
@@ -12,3 +12,7 @@ if (asked !== 'random') {
     throw new Error(`ORRERY_PROPERTY_SEED: ${JSON.stringify(asked)}, expected a 32-bit whole number or random`);
   fc.configureGlobal({ ...fc.readConfigureGlobal(), seed });
 }
+
+// Jest's reports omit the cause of an error.
+const plugins = [fc.defaultReporter({ includeErrorInReport: true })];
+fc.configureGlobal({ ...fc.readConfigureGlobal(), noDefaultPlugins: true, plugins });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crashInRecovery } from '../../bench/deep-bugs/crash-in-recovery.ts';
 import { earlyAck } from '../../bench/deep-bugs/early-ack.ts';
 import {
@@ -16,6 +16,7 @@ import {
   scheduleJson,
 } from '../../sim/index.ts';
 import { faultSchedules, orreryMatchers, scenarioRuns, seeds } from '../../testing/index.ts';
+import { runDetails } from '../support/run-details.ts';
 
 expect.extend(orreryMatchers);
 
@@ -71,19 +72,19 @@ describe('fault schedules that are aimed at steps', () => {
   test.each([
     [{ maxConcurrentDown: 1 }, { down: 1, longest: s(2) }],
     [{ maxDuration: '300ms' }, { down: 2, longest: ms(300) }],
-  ])('keep the limits %j under another seed, also if a step never occurs @slow', (limits, bounds) => {
+  ])('keep the limits %j under another seed, also if a step never occurs @slow', async (limits, bounds) => {
     const scenario = chatter({ ...limits, spare: ['n1'] });
-    const aimed = sample(scenario, { strategy: 'reactive' }, 200).filter(([faults]) => faults[0]?.after);
+    const aimed = (await sample(scenario, { strategy: 'reactive' }, 200)).filter(([faults]) => faults[0]?.after);
     const started = aimed.map(([faults, seed]) => expectWithinLimits(scenario, faults, seed, bounds));
     expect(aimed.length).toBeGreaterThan(150);
     expect(started.some((count, i) => count < aimed[i][0].length)).toBe(true);
     expect(started.filter((count) => count > 0).length).toBeGreaterThan(100);
   });
 
-  test('shrink to valid schedules that keep the limits @slow', () => {
+  test('shrink to valid schedules that keep the limits @slow', async () => {
     const scenario = chatter({ maxConcurrentDown: 1, spare: ['n1'] });
     const arbitrary = faultSchedules(scenario, { strategy: 'reactive' });
-    const { counterexample } = fc.check(
+    const { counterexample } = await runDetails(
       fc.property(arbitrary, (faults) => faults.length < 8),
       { seed: 1, endOnFailure: true },
     );
@@ -95,19 +96,22 @@ describe('fault schedules that are aimed at steps', () => {
     }
   });
 
-  test('are about half of the default schedules, and none of the random ones', () => {
-    const aimed = (strategy) => sample(chatter({}), { strategy }, 20).filter(([faults]) => faults[0]?.after).length;
-    expect(aimed(undefined)).toBeGreaterThan(4);
-    expect(aimed(undefined)).toBeLessThan(16);
-    expect(aimed('random')).toBe(0);
-    const runs = fc.sample(scenarioRuns(chatter({}), { strategy: 'reactive' }), { seed: 1, numRuns: 5 });
+  test('are about half of the default schedules, and none of the random ones', async () => {
+    const aimed = async (strategy) =>
+      (await sample(chatter({}), { strategy }, 20)).filter(([faults]) => faults[0]?.after).length;
+    expect(await aimed(undefined)).toBeGreaterThan(4);
+    expect(await aimed(undefined)).toBeLessThan(16);
+    expect(await aimed('random')).toBe(0);
+    const runs = await fc.sample(scenarioRuns(chatter({}), { strategy: 'reactive' }), { seed: 1, numRuns: 5 });
     expect(runs.some(({ faults }) => faults[0]?.after)).toBe(true);
-    expect(() => aimed('systematic')).toThrow(ConfigError);
+    await expect(aimed('systematic')).rejects.toThrow(ConfigError);
   });
 
-  test('give way to random ones under a profile without aimed moves', () => {
+  test('give way to random ones under a profile without aimed moves', async () => {
     const scenario = chatter({});
-    const schedules = sample(scenario, { strategy: 'reactive', profile: 'releases' }, 5).flatMap(([faults]) => faults);
+    const schedules = (await sample(scenario, { strategy: 'reactive', profile: 'releases' }, 5)).flatMap(
+      ([faults]) => faults,
+    );
     expect(schedules.length).toBeGreaterThan(0);
     expect(schedules.every(({ at }) => at < nemesisOf(scenario).topology.end)).toBe(true);
   });
@@ -117,24 +121,24 @@ describe('fault schedules that are aimed at steps', () => {
     [crashInRecovery.name, crashInRecovery, 3],
   ])('of %s @slow', (_name, bug, most) => {
     const check = (params, options) =>
-      fc.check(
+      runDetails(
         fc.property(faultSchedules(bug, { params, ...options }), seeds(), (faults, seed) => {
           expect(run(bug, { faults, seed, params })).toHold();
         }),
         { seed: 1, numRuns: 80 },
       );
 
-    test('find and shrink the bug that random times miss', () => {
-      const { counterexample, errorInstance } = check({ fixed: false });
+    test('find and shrink the bug that random times miss', async () => {
+      const { counterexample, errorInstance } = await check({ fixed: false });
       const [faults, seed] = counterexample;
       expect(faults.length).toBeLessThanOrEqual(most);
       expect(run(bug, { faults, seed })).toViolate();
       expect(errorInstance.message).toContain(`Seed: ${seed}`);
-      expect(check({ fixed: false }, { strategy: 'random' }).failed).toBe(false);
+      expect((await check({ fixed: false }, { strategy: 'random' })).failed).toBe(false);
     });
 
-    test('pass once it is fixed', () => {
-      expect(check({ fixed: true }).failed).toBe(false);
+    test('pass once it is fixed', async () => {
+      expect((await check({ fixed: true })).failed).toBe(false);
     });
   });
 });

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertHolds } from '../../entries/test.ts';
 import { client, kvStore, openLoop, replayTrace } from '../../models/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
@@ -11,6 +11,7 @@ import { expectRun, faultSchedules, workloads } from '../../testing/index.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { runOrrery } from '../support/command.ts';
 import { requireNode } from '../../sim/base/runtime.ts';
+import { runDetails } from '../support/run-details.ts';
 
 const folder = temporaryFolder('assert-holds-object');
 const quick = { seed: '1', schedules: 20, out: folder };
@@ -142,13 +143,13 @@ test.each([
   }
 });
 
-test.each([{ jobs: 2 }, { scenario: 'other' }])('rejects %j, which cannot apply', (options) => {
+test.each([{ scenario: 'other' }])('rejects %j, which cannot apply', (options) => {
   expect(() => assertHolds(keeping(1), options)).toThrow(
     expect.objectContaining({ constructor: ConfigError, field: `assertHolds.${Object.keys(options)[0]}` }),
   );
 });
 
-test('fast-check shrinks a workload and its faults together', () => {
+test('fast-check shrinks a workload and its faults together', async () => {
   const store = (planned) =>
     defineScenario({
       name: 'store',
@@ -175,10 +176,10 @@ test('fast-check shrinks a workload and its faults together', () => {
       expect: holds(),
     });
   const operations = workloads({ within: '2s' });
-  const [sample] = fc.sample(operations, { numRuns: 1, seed: 1 });
+  const [sample] = await fc.sample(operations, { numRuns: 1, seed: 1 });
   const property = fc.property(operations, faultSchedules(store(sample)), (planned, faults) => {
     expectRun(() => run(store(planned), { faults })).toHold();
   });
-  const [planned, faults] = fc.check(property, { seed: 1 }).counterexample;
+  const [planned, faults] = (await runDetails(property, { seed: 1 })).counterexample;
   expect([planned.map(({ key }) => key), faults.length]).toEqual([['k1'], 1]);
 });

@@ -47,15 +47,15 @@ function npmTest(): string {
 
 const FAILING = `
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { run } from 'orrery';
 import { faultSchedules, orreryMatchers, seeds } from 'orrery/testing';
 import { hastyStore } from './store.ts';
 
 expect.extend(orreryMatchers);
 
-test('the hasty store is linearizable', () => {
-  fc.assert(
+test('the hasty store is linearizable', async () => {
+  await fc.assert(
     fc.property(faultSchedules(hastyStore, { profile: 'partitions' }), seeds(), (faults, seed) =>
       expect(run(hastyStore, { faults, seed })).toHold({ scenario: 'store.ts' }),
     ),

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   asyncNodes,
   defineScenario,
@@ -15,6 +15,7 @@ import {
   run,
 } from '../../sim/index.ts';
 import { expectRun, faultSchedules, workloads } from '../../testing/index.ts';
+import { runDetails } from '../support/run-details.ts';
 
 /** A store that applies the late duplicate of a write again. */
 const storeWith = (planned) =>
@@ -56,30 +57,30 @@ const schedules = () => faultSchedules(storeWith(NEEDED), { strategy: 'random' }
 const firstFailing = () => Array.from({ length: 200 }, (_, count) => padded(count)).find((one) => fails(one, FAULTS));
 
 test('a counterexample keeps only the operations that its failure needs @slow', () =>
-  inOwnTurn(() => {
+  inOwnTurn(async () => {
     const operations = firstFailing();
     expect(operations.length).toBeGreaterThan(NEEDED.length + 3);
     const arbitrary = workloads({ within: '2s', operations: 200, keys: ['k1'] });
     const property = fc.property(arbitrary, schedules(), (...inputs) => !fails(...inputs));
-    const { counterexample } = fc.check(property, { examples: [[operations, FAULTS]], numRuns: 1 });
+    const { counterexample } = await runDetails(property, { examples: [[operations, FAULTS]], numRuns: 1 });
     expect(counterexample[0].map(({ f }) => f)).toEqual(['write', 'write', 'read']);
     expect(fails(...counterexample)).toBe(true);
   }));
 
-test('a schedule is not left stronger or renamed if no other input has shrunk', () => {
+test('a schedule is not left stronger or renamed if no other input has shrunk', async () => {
   const isLossy = (faults) => faults.some(({ kind, probability }) => kind === 'duplicate' && probability > 0.1);
   const property = fc.property(schedules(), (faults) => !isLossy(faults));
-  const { counterexample } = fc.check(property, { examples: [[FAULTS]], numRuns: 1 });
+  const { counterexample } = await runDetails(property, { examples: [[FAULTS]], numRuns: 1 });
   expect(counterexample[0]).toMatchObject([{ id: 'F1', probability: 0.15 }]);
 });
 
-test('a workload keeps the operations that its failure needs, even at time 0', () => {
+test('a workload keeps the operations that its failure needs, even at time 0', async () => {
   const property = fc.property(workloads(), (operations) => operations.length < 7);
-  expect(fc.check(property).counterexample[0]).toHaveLength(7);
+  expect((await runDetails(property)).counterexample[0]).toHaveLength(7);
 });
 
 test("the guide's plugin starts the error with the steps, and keeps fast-check's seed and path", () =>
-  inOwnTurn(() => {
+  inOwnTurn(async () => {
     const guide = readFileSync(new URL('../../docs/guides/write-property-based-tests.md', import.meta.url), 'utf8');
     const [declaration] = /^const stepsFirst[^]*?^}\);/m.exec(guide);
     const plugins = [new Function(`${transformSync(declaration, { loader: 'ts' }).code} return stepsFirst;`)()];
@@ -87,11 +88,11 @@ test("the guide's plugin starts the error with the steps, and keeps fast-check's
     const property = fc.property(fc.constant(FAULTS), (faults) => {
       expectRun(run(storeWith(operations), { faults })).toHold();
     });
-    expect(() => fc.assert(property, { seed: 7, plugins })).toThrow(
+    await expect(async () => fc.assert(property, { seed: 7, plugins })).rejects.toThrow(
       /violates “linearizable register”[^]*seed: 7, path: 0/,
     );
     const passing = fc.property(fc.constant(0), () => true);
-    expect(() => fc.assert(passing, { plugins })).not.toThrow();
+    await fc.assert(passing, { plugins });
   }));
 
 test('a failure has a replay command only if the matcher knows the file of its scenario', () =>

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   always,
   choice,
@@ -37,6 +37,7 @@ import { client, kvStore, openLoop, replayTrace, type KvProtocol } from '../../m
 import { main } from '../../cli/main.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
 import { makeFolder } from '../support/folders.ts';
+import { runDetails } from '../support/run-details.ts';
 
 expect.extend(orreryMatchers);
 
@@ -65,8 +66,8 @@ const idle = (nemesis: { profiles?: readonly string[]; limits?: NemesisLimits } 
   });
 
 /** Returns the shrunk counterexample for `fails`. */
-function shrunk<T>(arbitrary: fc.Arbitrary<T>, fails: (value: T) => boolean, seed = 1): T {
-  const outcome = fc.check(
+async function shrunk<T>(arbitrary: fc.Arbitrary<T>, fails: (value: T) => boolean, seed = 1): Promise<T> {
+  const outcome = await runDetails(
     fc.property(arbitrary, (value) => !fails(value)),
     { seed, numRuns: 500 },
   );
@@ -107,25 +108,25 @@ describe('a scenario as the nemesis sees it', () => {
 describe('arbitrary fault schedules', () => {
   const planned = faultSchedules(idle());
 
-  test('are valid schedules for the scenario', () => {
-    fc.assert(
+  test('are valid schedules for the scenario', async () => {
+    await fc.assert(
       fc.property(planned, seeds(), (faults, seed) => expect(run(idle(), { faults, seed })).toHold()),
       { numRuns: 50 },
     );
   });
 
-  test('shrink to the necessary faults, which keep their ids', () => {
+  test('shrink to the necessary faults, which keep their ids', async () => {
     const crashes = (faults: FaultSchedule) => faults.filter(({ kind }) => kind === 'crash').length >= 2;
-    const least = shrunk(faultSchedules(idle(), { profile: 'crashes' }), crashes);
+    const least = await shrunk(faultSchedules(idle(), { profile: 'crashes' }), crashes);
     expect(least.map(({ kind }) => kind)).toEqual(['crash', 'crash']);
     expect(least.every(({ id }) => /^F[1-6]$/.test(id))).toBe(true);
     const [first, second] = least as [FaultSchedule[number], FaultSchedule[number]];
     expect(first.id).not.toBe(second.id);
   });
 
-  test('shrink to short, mild faults', () => {
+  test('shrink to short, mild faults', async () => {
     const lossy = (faults: FaultSchedule) => faults.some((fault) => fault.kind === 'loss' && fault.probability > 0.1);
-    const [fault, ...rest] = shrunk(faultSchedules(idle(), { profile: 'network' }), lossy);
+    const [fault, ...rest] = await shrunk(faultSchedules(idle(), { profile: 'network' }), lossy);
     expect(rest).toEqual([]);
     expect(fault).toMatchObject({ kind: 'loss', for: 1 });
     expect((fault as { probability: number }).probability).toBeLessThanOrEqual(0.25);
@@ -152,19 +153,22 @@ describe('arbitrary fault schedules', () => {
     expect(() => faultSchedules(idle(), { profile: 'partition' })).toThrow('did you mean "partitions"?');
   });
 
-  test.each(['alternate', 'reactive', 'storm'])('have no faults if the scenario lists no profile: %s', (strategy) => {
-    const scenario = idle({ profiles: [] });
-    expect(fc.sample(faultSchedules(scenario, { strategy }), 20).flat()).toEqual([]);
-    const runs = fc.sample(scenarioRuns(scenario, { strategy }), { numRuns: 20, seed: 1 });
-    expect(runs.flatMap(({ faults }) => faults)).toEqual([]);
-    expect(new Set(runs.map(({ seed }) => seed)).size).toBeGreaterThan(1);
-    expect(fc.sample(faultSchedules(scenario, { profile: 'crashes' }), 20).flat()).not.toEqual([]);
-  });
+  test.each(['alternate', 'reactive', 'storm'])(
+    'have no faults if the scenario lists no profile: %s',
+    async (strategy) => {
+      const scenario = idle({ profiles: [] });
+      expect((await fc.sample(faultSchedules(scenario, { strategy }), 20)).flat()).toEqual([]);
+      const runs = await fc.sample(scenarioRuns(scenario, { strategy }), { numRuns: 20, seed: 1 });
+      expect(runs.flatMap(({ faults }) => faults)).toEqual([]);
+      expect(new Set(runs.map(({ seed }) => seed)).size).toBeGreaterThan(1);
+      expect((await fc.sample(faultSchedules(scenario, { profile: 'crashes' }), 20)).flat()).not.toEqual([]);
+    },
+  );
 });
 
 describe('other arbitraries', () => {
-  test('parameters stay within their bounds and exclude values that the scenario rejects', () => {
-    const seen = fc.sample(scenarioParams(idle(), { mode: 'b' }), { numRuns: 300, seed: 1 });
+  test('parameters stay within their bounds and exclude values that the scenario rejects', async () => {
+    const seen = await fc.sample(scenarioParams(idle(), { mode: 'b' }), { numRuns: 300, seed: 1 });
     for (const params of seen) {
       expect(params).toMatchObject({ mode: 'b' });
       expect(params['nodes']).toBeGreaterThanOrEqual(1);
@@ -173,29 +177,29 @@ describe('other arbitraries', () => {
       expect(params['loud'] === true && params['nodes'] === 1).toBe(false);
     }
     expect(new Set(seen.map((params) => params['nodes'])).size).toBe(5);
-    expect(new Set(fc.sample(scenarioParams(idle()), 50).map((params) => params['mode'])).size).toBe(3);
+    expect(new Set((await fc.sample(scenarioParams(idle()), 50)).map((params) => params['mode'])).size).toBe(3);
   });
 
-  test('irrelevant parameters shrink to their defaults', () => {
-    const least = shrunk(scenarioParams(idle()), ({ mode }) => mode === 'c');
+  test('irrelevant parameters shrink to their defaults', async () => {
+    const least = await shrunk(scenarioParams(idle()), ({ mode }) => mode === 'c');
     expect(least).toEqual({ nodes: 3, ratio: 0.5, wait: 20_000, mode: 'c', loud: false });
   });
 
-  test('whole runs can be generated, with parameters and matching faults and seed', () => {
-    fc.assert(
+  test('whole runs can be generated, with parameters and matching faults and seed', async () => {
+    await fc.assert(
       fc.property(scenarioRuns(idle()), (options) => expect(run(idle(), options)).toHold()),
       { numRuns: 50 },
     );
   });
 
-  test('seeds are strings and shrink to short ones', () => {
-    expect(shrunk(seeds(), (seed) => seed.length > 2)).toHaveLength(3);
+  test('seeds are strings and shrink to short ones', async () => {
+    expect(await shrunk(seeds(), (seed) => seed.length > 2)).toHaveLength(3);
     expect(seeds().canShrinkWithoutContext('zz')).toBe(true);
     expect(seeds().canShrinkWithoutContext('Z!')).toBe(false);
   });
 
-  test('topologies have at least one node of the first role and unique names', () => {
-    fc.assert(
+  test('topologies have at least one node of the first role and unique names', async () => {
+    await fc.assert(
       fc.property(topologies({ roles: ['broker'] }), ({ nodes }) => {
         expect(nodes[0]).toMatchObject({ id: 'broker1', role: 'broker' });
         expect(new Set(nodes.map(({ id }) => id)).size).toBe(nodes.length);
@@ -205,8 +209,8 @@ describe('other arbitraries', () => {
 });
 
 describe('workloads', () => {
-  test('are in time order and use the given keys and names', () => {
-    fc.assert(
+  test('are in time order and use the given keys and names', async () => {
+    await fc.assert(
       fc.property(workloads({ within: '2s', operations: 9, keys: ['a'], names: ['add', 'get'] }), (planned) => {
         expect(planned.length).toBeGreaterThan(0);
         expect(planned.length).toBeLessThan(10);
@@ -251,8 +255,8 @@ describe('workloads', () => {
       expect: holds(),
     });
 
-  test('are played by a client, and shrink to what a failure needs', () => {
-    const { counterexample } = fc.check(
+  test('are played by a client, and shrink to what a failure needs', async () => {
+    const { counterexample } = await runDetails(
       fc.property(workloads(), (planned) => expect(run(store(planned), { seed: 'w' })).toHold()),
       { seed: 1 },
     );

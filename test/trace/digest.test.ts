@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalJson } from '../../sim/base/values/json.ts';
 import { Digest, textDigest } from '../../sim/trace/digest.ts';
 
@@ -25,8 +25,8 @@ describe('a digest', () => {
     expect(textDigest('the orrery turns: a→b ✓')).toBe('6513d962265e6ede');
   });
 
-  test('is equal for equal sequences and different for different ones', () => {
-    fc.assert(
+  test('is equal for equal sequences and different for different ones', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.integer(), fc.double({ noNaN: true }))), fc.array(fc.nat(3)), (a, b) => {
         expect(digestOf(a)).toBe(digestOf([...a]));
         expect(digestOf(b) === digestOf(a)).toBe(a.length === b.length && a.every((x, i) => x === b[i]));
@@ -46,8 +46,8 @@ describe('a digest', () => {
     expect(seen.size).toBe(sequences);
   });
 
-  test('depends on order', () => {
-    fc.assert(
+  test('depends on order', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer(), fc.array(fc.integer()), (a, b, rest) => {
         expect(digestOf([a, b, ...rest]) === digestOf([b, a, ...rest])).toBe(a === b);
       }),
@@ -82,8 +82,8 @@ describe('a digest', () => {
     expect(digestOf([NaN])).not.toBe(digestOf([Infinity]));
   });
 
-  test('distinguishes strings and the boundaries between them', () => {
-    fc.assert(
+  test('distinguishes strings and the boundaries between them', async () => {
+    await fc.assert(
       fc.property(fc.tuple(fc.string(), fc.string()), fc.tuple(fc.string(), fc.string()), (left, right) => {
         const [a, b] = [left, right].map((pair) => {
           const digest = new Digest();
@@ -109,9 +109,9 @@ describe('a digest', () => {
   });
 });
 
-test('foldJson adds the canonical JSON of a value, whatever values came before', () => {
+test('foldJson adds the canonical JSON of a value, whatever values came before', async () => {
   const record = fc.dictionary(fc.constantFrom('a', 'b', '"', 'é'), fc.jsonValue({ maxDepth: 2 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), (values) => {
       const direct = new Digest();
       const asText = new Digest();

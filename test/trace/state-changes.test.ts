@@ -1,6 +1,6 @@
 /** The two recorders of state changes agree with each other, and a tracked step does what a plain one does. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { run } from '../../sim/index.ts';
@@ -40,8 +40,8 @@ const EDITS = [
 
 const sorted = (changes) => changes.map((change) => JSON.stringify(change)).sort();
 
-test('a tracked step has the effect of a plain step, and its changes are the difference of the states', () => {
-  fc.assert(
+test('a tracked step has the effect of a plain step, and its changes are the difference of the states', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...EDITS), { maxLength: 30 }), (edits) => {
       const tracker = new WriteTracker();
       const tracked = initial();

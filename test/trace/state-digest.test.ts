@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalJson } from '../../sim/base/values/json.ts';
 import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { isSameData } from '../../sim/base/values/same-data.ts';
@@ -38,8 +38,8 @@ function turned(value: unknown): unknown {
 }
 
 describe('the digest of a state', () => {
-  test('is equal exactly when the canonical JSON is @slow', () => {
-    fc.assert(
+  test('is equal exactly when the canonical JSON is @slow', async () => {
+    await fc.assert(
       fc.property(state, state, (a, b) =>
         expect(digestOf(a) === digestOf(b)).toBe(canonicalJson(a) === canonicalJson(b)),
       ),
@@ -47,8 +47,8 @@ describe('the digest of a state', () => {
     );
   });
 
-  test('does not depend on field order', () => {
-    fc.assert(fc.property(state, (value) => expect(digestOf(turned(value))).toBe(digestOf(value))));
+  test('does not depend on field order', async () => {
+    await fc.assert(fc.property(state, (value) => expect(digestOf(turned(value))).toBe(digestOf(value))));
   });
 
   test('distinguishes different nesting', () => {
@@ -86,13 +86,13 @@ describe('the digest of a state', () => {
 });
 
 describe('isSameData', () => {
-  test('accepts copies with any field order', () => {
+  test('accepts copies with any field order', async () => {
     const plain = fc.jsonValue();
-    fc.assert(fc.property(plain, (value) => expect(isSameData(value, turned(copyOf(value)))).toBe(true)));
+    await fc.assert(fc.property(plain, (value) => expect(isSameData(value, turned(copyOf(value)))).toBe(true)));
   });
 
-  test('never reports different data as equal', () => {
-    fc.assert(
+  test('never reports different data as equal', async () => {
+    await fc.assert(
       fc.property(state, state, (a, b) => {
         if (isSameData(a, b)) expect(canonicalJson(a)).toBe(canonicalJson(b));
       }),

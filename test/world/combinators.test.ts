@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { reject } from '../../sim/world/call-error.ts';
 import { AllOp, AnyOp, QuorumOp, RaceOp } from '../../sim/world/combine.ts';
 import { FlowList } from '../../sim/world/flow.ts';
@@ -41,8 +41,8 @@ test.each([
   ['race', (parts) => new RaceOp(parts)],
   ['any', (parts) => new AnyOp(parts)],
   ['quorum', (parts, needed) => new QuorumOp(needed, parts)],
-])('%s settles once, as early as possible, and cancels the rest', (name, combine) => {
-  fc.assert(
+])('%s settles once, as early as possible, and cancels the rest', async (name, combine) => {
+  await fc.assert(
     fc.property(plans, fc.nat(4), fc.boolean(), (plan, needed, isReentrant) => {
       const parts = plan.map(() => new ManualOp());
       const outcomes = [];
@@ -67,8 +67,8 @@ test.each([
   );
 });
 
-test('the list of a node’s flows behaves like an ordered set', () => {
-  fc.assert(
+test('the list of a node’s flows behaves like an ordered set', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(4)), (removals) => {
       const flows = [0, 1, 2, 3, 4].map((id) => ({ id }));
       const list = new FlowList();

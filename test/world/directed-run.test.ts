@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
 import { finished } from '../../sim/kernel/engine.ts';
 import { limitsFrom } from '../../sim/kernel/limits.ts';
@@ -43,8 +43,8 @@ function skipAhead(world) {
   direct(world, { rules: { timers: 'node', choices: 1 }, choose });
 }
 
-test('the timers of a node keep their order after the last decision', () => {
-  fc.assert(
+test('the timers of a node keep their order after the last decision', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 7 }), { maxLength: 5 }), (delays) => {
       const world = newWorld();
       const node = addTimers(world, 'a', delays);

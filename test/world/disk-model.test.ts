@@ -1,6 +1,6 @@
 /** Compares the disk with a list of writes, each of which is pending, durable or lost. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NEVER } from '../../sim/base/time.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
@@ -29,7 +29,7 @@ const flush = fc.record({
   fault: fc.constantFrom(undefined, undefined, undefined, 'failing', 'lying'),
 });
 
-test('a crash keeps exactly the writes that were flushed or written back, and reports the first other one', () => {
+test('a crash keeps exactly the writes that were flushed or written back, and reports the first other one', async () => {
   const property = fc.property(fc.array(flush), fc.constantFrom(NEVER, FLUSH, 3 * FLUSH), (flushes, age) => {
     const { world, disk, wait, begin } = machine();
     disk.writesBackAfter = age;
@@ -62,7 +62,7 @@ test('a crash keeps exactly the writes that were flushed or written back, and re
     for (const name of FILES)
       expect(disk.log(name)).toEqual(inState('durable').flatMap(({ file, value }) => (file === name ? value : [])));
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test.each([0, 1, 2, 3])('after %i blocking flushes, no write behind the running one survives a crash', (ended) => {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
 import { constant } from '../../sim/random/distribution.ts';
 import { pause, resume } from '../../sim/world/lifecycle.ts';
@@ -40,10 +40,10 @@ test.each(['pause', 'hold'])('a segment that arrives just as a %s ends stays beh
   expect(received(3, [[kind, 3, 1]], {}, ['a', 'b'])).toEqual([...SENT, ...SENT]);
 });
 
-test('a stream keeps its order however pauses, clogs and partitions overlap', () => {
+test('a stream keeps its order however pauses, clogs and partitions overlap', async () => {
   const ticks = fc.integer({ min: 1, max: 5 });
   const fault = fc.tuple(fc.constantFrom('pause', 'hold', 'drop'), fc.nat(10), ticks);
-  fc.assert(
+  await fc.assert(
     fc.property(ticks, fc.array(fault, { minLength: 1, maxLength: 4 }), (latency, faults) => {
       expect(received(latency, faults, {}, ['a', 'b'])).toEqual([...SENT, ...SENT]);
     }),

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { format, inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineScenario, holds, run } from '../../sim/index.ts';
 
 /** Returns the result of `read` in a handler, and that of the run. */
@@ -43,7 +43,7 @@ const DATE_SCRIPT = `
   if (process.argv[1]) run(defineScenario({ name: 'probe', question: '?', build, expect: holds() }));
   else print();`;
 
-function dateCases() {
+async function dateCases() {
   const dates = fc.oneof(
     fc.date({ noInvalidDate: true }),
     fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true }),
@@ -74,11 +74,11 @@ function dateCases() {
     { weight: 5, arbitrary: fc.tuple(fc.constantFrom(...methods), numbers(0, 4)) },
     fc.tuple(fc.constantFrom('toLocaleString', 'toLocaleDateString', 'toLocaleTimeString', 'format'), locales),
   );
-  return fc.sample(fc.tuple(given, calls), 3_000).map(([args, call]) => [args, ...call]);
+  return (await fc.sample(fc.tuple(given, calls), 3_000)).map(([args, call]) => [args, ...call]);
 }
 
-test('in any zone and locale, dates in a run behave as in plain Node in UTC @slow', () => {
-  const cases = dateCases();
+test('in any zone and locale, dates in a run behave as in plain Node in UTC @slow', async () => {
+  const cases = await dateCases();
   const results = (TZ, LC_ALL, ...args) => {
     const options = {
       input: JSON.stringify(cases),
@@ -105,13 +105,13 @@ const bitShares = (values, bits) =>
     (_, bit) => values.filter((n) => (BigInt(n) >> BigInt(bit)) & 1n).length / values.length,
   );
 
-test('every bit of randomInt is as often set as in plain Node', () => {
+test('every bit of randomInt is as often set as in plain Node', async () => {
   const ranges = fc.tuple(
     fc.integer({ min: -1e6, max: 1e6 }),
     fc.integer({ min: 1, max: 47 }),
     fc.constantFrom(1, 1.5),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(ranges, ([min, bits, factor]) => {
       const size = 2 ** bits * factor;
       const sample = () => Array.from({ length: 1_000 }, () => randomInt(min, min + size) - min);
@@ -135,17 +135,17 @@ test('all 52 bits of Math.random are random', () => {
   expect(bitShares(value, 52).filter((share) => Math.abs(share - 0.5) > 0.1)).toEqual([]);
 });
 
-test('the console formats primitive values as util.format does', () => {
+test('the console formats primitive values as util.format does', async () => {
   const marks = fc.constantFrom('%s', '%d', '%i', '%f', '%j', '%c', '%%', '%', '%x', ' ', 'a');
   const patterns = fc.array(marks).map((parts) => parts.join(''));
   const values = fc.oneof(fc.double(), fc.integer(), fc.string(), fc.constantFrom(null, undefined, true, '12.5px'));
-  const calls = fc.sample(fc.tuple(fc.oneof(patterns, values), fc.array(values, { maxLength: 4 })), 500);
+  const calls = await fc.sample(fc.tuple(fc.oneof(patterns, values), fc.array(values, { maxLength: 4 })), 500);
   const { result } = inHandler(() => calls.forEach(([first, rest]) => console.log(first, ...rest)));
   expect(result.output.lines.map(({ text }) => text)).toEqual(calls.map(([first, rest]) => format(first, ...rest)));
 });
 
-test('process.hrtime subtracts as in plain Node', () => {
-  const earlier = fc.sample(fc.tuple(fc.nat(1e6), fc.nat(999_999_999)), 100);
+test('process.hrtime subtracts as in plain Node', async () => {
+  const earlier = await fc.sample(fc.tuple(fc.nat(1e6), fc.nat(999_999_999)), 100);
   const { value } = inHandler(() => earlier.map((since) => process.hrtime(since)));
   const nanoseconds = ([seconds, rest]) => BigInt(seconds) * 1_000_000_000n + BigInt(rest);
   expect(value.map(nanoseconds)).toEqual(earlier.map((since) => -nanoseconds(since)));
@@ -206,8 +206,8 @@ function graphOf(root) {
   return { shape: walk(root), objects };
 }
 
-test('the disk copies a record as structuredClone does', () => {
-  fc.assert(
+test('the disk copies a record as structuredClone does', async () => {
+  await fc.assert(
     fc.property(cloneable, (record) => {
       const { value } = inHandler(({ disk }) => (disk.write('file', [record]), disk.read('file')[0]));
       const copy = graphOf(value);

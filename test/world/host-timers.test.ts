@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import * as timers from 'node:timers';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { always, crash, defineScenario, finalState, holds, pause, run } from '../../sim/index.ts';
 
 /** Runs `start` at every boot of the node `a`, whose state is `{ count: 0 }`. */

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { labelledName } from '../../sim/world/labelled-name.ts';
 
-test('labels are parsed correctly for any values', () => {
+test('labels are parsed correctly for any values', async () => {
   const label = fc.tuple(fc.constantFrom('a', '_b', 'c1'), fc.string());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(label, { minLength: 1, maxLength: 3 }), (labels) => {
       const written = labels.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(', ');
       expect(labelledName(`orders{${written}}`)).toEqual({ name: 'orders', labels });

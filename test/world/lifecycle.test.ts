@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, NEVER } from '../../sim/base/time.ts';
 import { assertConserved } from '../../sim/world/conservation.ts';
 import { crash, destroy, pause, restart, resume, wipe } from '../../sim/world/lifecycle.ts';
@@ -32,9 +32,9 @@ const TRANSITIONS = {
   gone: {},
 };
 
-test('a node follows its state machine, and only a pause of the current process can end', () => {
+test('a node follows its state machine, and only a pause of the current process can end', async () => {
   const action = fc.constantFrom('pause', 'resume', 'crash', 'restart', 'wait', 'destroy');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { minLength: 4 }), (actions) => {
       const { world, node } = started();
       const pauses = [];

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { drive, newWorld } from '../support/bare-world.ts';
 
 function timed(count) {
@@ -12,9 +12,9 @@ function timed(count) {
   return { world, fired, node: world.nodes[0] };
 }
 
-test('a timer fires when its delay has passed on the local clock, through any freezes and changes of rate', () => {
+test('a timer fires when its delay has passed on the local clock, through any freezes and changes of rate', async () => {
   const step = fc.tuple(fc.constantFrom(0, 0.5, 1, 2), fc.constantFrom('a', 'b', 'c'), fc.nat(8));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 8 }), (steps) => {
       const { world, fired, node } = timed(1);
       const left = new Map();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
 import type { CallError } from '../../sim/world/call-error.ts';
 import { crash, destroy, pause, restart, resume } from '../../sim/world/lifecycle.ts';
@@ -67,12 +67,12 @@ describe('a node clock', () => {
     expect(ticksOf(world)).toEqual([106_000, 116_000]);
   });
 
-  test('reads exactly offset plus drift plus steps, after any changes', () => {
+  test('reads exactly offset plus drift plus steps, after any changes', async () => {
     const step = fc.record({
       wait: fc.integer({ min: 0, max: 1_000_000 }),
       by: fc.integer({ min: -500_000, max: 500_000 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: -1_000, max: 1_000 }), fc.array(step, { maxLength: 8 }), (offset, steps) => {
         const virtual = { now: 0 };
         const clock = new NodeClock(virtual, { offset, driftPpm: 0 });
@@ -243,14 +243,14 @@ describe('the CPU', () => {
     expect(log).toEqual(['0 at 280', '1 at 380']);
   });
 
-  test('completes the correct amount of work however slowdowns and pauses overlap', () => {
+  test('completes the correct amount of work however slowdowns and pauses overlap', async () => {
     const spans = fc.array(
       fc.tuple(fc.nat(400), fc.integer({ min: 1, max: 200 }), fc.constantFrom<'pause' | 2 | 4>('pause', 2, 4)),
       {
         maxLength: 4,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(spans, (faults) => {
         const effect = { count: 0 };
         let accounting: { readonly workOverTime: number; readonly timeOfWork: number } | undefined;

@@ -1,6 +1,6 @@
 /** The style in which an actor keeps its state changes neither its verdicts nor what a report shows. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { packStates, unpackStates } from '../../reports/packing/recorded-states.ts';
 import { StateHistory } from '../../reports/views/state-history.ts';
 import { always, crash, run } from '../../sim/index.ts';
@@ -53,9 +53,9 @@ const verdictsOf = ({ verdicts }) => verdicts.map(({ status, at }) => [status, a
 const lastStates = (trace) => [0, 1].map((node) => new StateHistory(trace).at(node, trace.at.length));
 const codesOf = ({ actorWarnings = [] }) => [...new Set(actorWarnings.map(({ code }) => code))];
 
-test('plain objects, classes and shared constants give the same verdicts and states, with and without recording @slow', () => {
+test('plain objects, classes and shared constants give the same verdicts and states, with and without recording @slow', async () => {
   const crashes = fc.record({ node: fc.constantFrom('b1', 'b2'), at: fc.integer({ min: 1, max: 700_000 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ minLength: 1 }), fc.array(crashes, { maxLength: 2 }), (seed, list) => {
       const options = { seed, faults: list.map((one) => crash({ ...one, for: '1ms' })) };
       const states = [];
@@ -133,7 +133,7 @@ test('the disk keeps dates and bytes as they were written', () => {
   expect(read).toEqual(record());
 });
 
-test('a copy has the same graph as that of structuredClone, and no object of the original', () => {
+test('a copy has the same graph as that of structuredClone, and no object of the original', async () => {
   const kinds = [() => [], () => ({}), () => new Map(), () => new Set()];
   const childrenOf = (one) => (one.values ? [...one.values()] : Object.values(one));
   const objectsOf = (root) => {
@@ -145,7 +145,7 @@ test('a copy has the same graph as that of structuredClone, and no object of the
     objectsOf(root).map((one, _, all) => [one.constructor, childrenOf(one).map((child) => all.indexOf(child))]);
   const copier = new Copier();
   const graphs = fc.array(fc.tuple(fc.nat(3), fc.array(fc.nat())), { minLength: 1, maxLength: 60, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(graphs, (graph) => {
       const objects = graph.map(([kind]) => kinds[kind]());
       for (const [i, one] of objects.entries())

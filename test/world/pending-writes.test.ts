@@ -1,15 +1,15 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PendingWrites } from '../../sim/world/pending-writes.ts';
 
-test('pending writes behave like a list that each flush filters', () => {
+test('pending writes behave like a list that each flush filters', async () => {
   const step = fc.record({
     added: fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 5 }),
     files: fc.option(fc.shuffledSubarray(['a', 'b', 'c'])),
     newer: fc.nat(3),
     staying: fc.nat(4),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const pending = new PendingWrites();
       let list = [];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms } from '../../sim/base/time.ts';
 import type { Flow } from '../../sim/world/actor.ts';
 import type { CallError } from '../../sim/world/call-error.ts';
@@ -44,9 +44,9 @@ describe('a pool', () => {
     expect(requests(3, 3)[0]).toBe('r1 pool-timeout, definite');
   });
 
-  test('never exceeds its size, serves in FIFO order, and gets all permits back', () => {
+  test('never exceeds its size, serves in FIFO order, and gets all permits back', async () => {
     const tasks = fc.array(fc.record({ after: fc.nat(20), holds: fc.nat(20) }), { minLength: 1, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(tasks, fc.integer({ min: 1, max: 4 }), (given, size) => {
         const asked: number[] = [];
         const served: number[] = [];

@@ -1,6 +1,6 @@
 /** The life cycle of a process on a machine that keeps running. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ms } from '../../sim/base/time.ts';
 import { crash, pause, restart, resume } from '../../sim/world/lifecycle.ts';
 import { closeSockets, exit, processOf, resetSockets, restartProcess, signal } from '../../sim/world/process.ts';
@@ -109,11 +109,11 @@ test('the handle of a process kills it during a pause, but never its successor',
   expect([handle.status(), node.status]).toEqual(['ended', 'up']);
 });
 
-test('a reset affects both ends of a link and a close only the server, unless the machine is down', () => {
+test('a reset affects both ends of a link and a close only the server, unless the machine is down', async () => {
   const names = ['a', 'b', 'c'];
   const pairs = names.flatMap((from) => names.map((to) => from + to));
   const conditions = fc.tuple(...names.map(() => fc.constantFrom('free', 'pause', 'crash')));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(pairs), conditions, (links, actions) => {
       const world = newWorld();
       const process = {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { ms, s } from '../../sim/base/time.ts';
 import { Trace, type StatePatch } from '../../sim/trace/trace.ts';
@@ -96,9 +96,9 @@ function applied(state: unknown, patches: readonly StatePatch[]): unknown {
 }
 
 describe('a recorded run', () => {
-  test('has the same digest and states as an unrecorded run, for any seed and time window @slow', () => {
+  test('has the same digest and states as an unrecorded run, for any seed and time window @slow', async () => {
     const window = fc.option(fc.tuple(fc.integer({ min: 0, max: 200 }), fc.integer({ min: 0, max: 200 })));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ minLength: 1 }), window, (seed, range) => {
         const fast = gossipWorld(seed);
         drive(fast, ms(300));

@@ -1,6 +1,6 @@
 /** Recording a run changes nothing that its actors see. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Trace } from '../../sim/trace/trace.ts';
 import { run } from '../../sim/index.ts';
 import { defineModel } from '../../sim/world/actor.ts';
@@ -81,7 +81,7 @@ test('a toJSON that samples, prints or throws does not affect its node, and gett
   expect(observe(true)).toEqual(observe(false));
 });
 
-test('a snapshot equals its value whatever the previous one was, and is reused if nothing has changed', () => {
+test('a snapshot equals its value whatever the previous one was, and is reused if nothing has changed', async () => {
   const world = newWorld();
   const { value } = fc.letrec((tie) => {
     const items = fc.array(tie('value'), { maxLength: 3 });
@@ -93,7 +93,7 @@ test('a snapshot equals its value whatever the previous one was, and is reused i
     ];
     return { value: fc.oneof({ maxDepth: 2 }, fc.nat(1), items, ...kinds) };
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 8 }), (values) => {
       const snapshots = new Snapshots({ guards: world.guards, isOmitted: () => false });
       const taken = [];
@@ -120,9 +120,9 @@ const MOVES = [
   (state) => (state.isPeer = state.peer === PEER),
 ];
 
-test('lightly recorded steps that move objects have the effect of plain steps, and leave no proxy', () => {
+test('lightly recorded steps that move objects have the effect of plain steps, and leave no proxy', async () => {
   const initial = () => ({ cell: { n: 0 }, list: [{ n: 1 }, { n: 2 }], map: new Map(), date: new Date(0), peer: PEER });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(fc.constantFrom(...MOVES))), (steps) => {
       const tracker = new WriteTracker();
       const tracked = initial();

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CallError } from '../../sim/world/call-error.ts';
 import * as retry from '../../sim/world/retry.ts';
 
-test('each backoff has the range of Brooker’s formula', () => {
+test('each backoff has the range of Brooker’s formula', async () => {
   const even = fc.nat(500).map((n) => 2 * n);
-  fc.assert(
+  await fc.assert(
     fc.property(even, even, even, fc.integer({ min: 1, max: 8 }), (base, room, extra, n) => {
       const cap = base + 10 * room;
       const previous = n === 1 ? 0 : base + extra;

@@ -1,6 +1,6 @@
 /** A constant that `init` returns to several nodes behaves as if each incarnation had created its own. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crash, restart } from '../../sim/world/lifecycle.ts';
 import { signal } from '../../sim/world/process.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
@@ -60,12 +60,12 @@ function play({ read, write }, cellOf, steps, count = 3) {
   return { reads, codes };
 }
 
-test.each(Object.keys(CELLS))('a shared %s passes no write to another node, incarnation or run', (name) => {
+test.each(Object.keys(CELLS))('a shared %s passes no write to another node, incarnation or run', async (name) => {
   const kind = CELLS[name];
   const scripts = fc.array(fc.tuple(fc.nat(2), fc.constantFrom(1, 2, 'restart', 'signal')));
   // The constant has its initial contents again when the second node restarts, but the first still uses it.
   const reverted = [2, name === 'Set' ? 2 : 1, 'restart', 2].map((step) => [step === 'restart' ? 1 : 0, step]);
-  fc.assert(
+  await fc.assert(
     fc.property(scripts, (steps) => {
       const constant = kind.create();
       const own = play(kind, kind.create, steps);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineActor, ms, s } from '../../sim/index.ts';
 import { assertConserved } from '../../sim/world/conservation.ts';
 import { World } from '../../sim/world/world.ts';
@@ -15,7 +15,7 @@ function disturb(world, { kind, at, length }) {
   world.at(at + length, { fire: () => world.network.lift(condition) });
 }
 
-test('a stream delivers everything in order, and nothing during overlapping partitions and clogs', () => {
+test('a stream delivers everything in order, and nothing during overlapping partitions and clogs', async () => {
   const property = fc.property(faults, fc.constantFrom(0, 0.1), time, fc.nat(), (all, loss, max, seed) => {
     const world = newWorld(String(seed));
     world.links({ transport: 'stream', loss, latency: { kind: 'uniform', min: 0, max } });
@@ -37,7 +37,7 @@ test('a stream delivers everything in order, and nothing during overlapping part
     }
     expect(received).toEqual(NUMBERS);
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test('a slow stream keeps its order after a short partition', () => {

@@ -1,7 +1,7 @@
 /** A process can load the engine twice, so a scenario may be run by a different copy than the one that defined it. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import splitBrainDesigns from '../../scenarios/split-brain.ts';
 import * as own from '../../sim/index.ts';
@@ -17,9 +17,9 @@ const golden = JSON.parse(readFileSync(new URL('../scenarios/golden-digests.json
   string
 >;
 
-test('a scenario runs identically in another copy of the engine @slow', () => {
+test('a scenario runs identically in another copy of the engine @slow', async () => {
   expect(other.run).not.toBe(own.run);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...bundledScenarios), fc.boolean(), (scenario, record) => {
       const { digest, expectation } = other.run(scenario, { seed: scenario.seed, record });
       expect({ digest, met: expectation.met }).toEqual({ digest: golden[scenario.name], met: true });

@@ -1,6 +1,6 @@
 /** Compares combinators, retries, timers and the CPU with their closed forms. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CallError, defineActor, fixedBackoff, s } from '../../sim/index.ts';
 import { drive, logOf, newWorld, runner } from '../support/bare-world.ts';
 
@@ -18,23 +18,23 @@ const endOf = (wait) =>
     log([ok ? 'ok' : error.definite ? 'definite' : 'indefinite', ctx.clock.monotonic]);
   })[0];
 
-test('`any` ends with the first success, and its failure is definite only if every failure is', () => {
+test('`any` ends with the first success, and its failure is definite only if every failure is', async () => {
   const property = fc.property(outcomes, (all) => {
     const failure = [all.includes('indefinite') ? 'indefinite' : 'definite', all.length];
     const end = endOf((ctx) => ctx.any(all.map((outcome, i) => ending(ctx, outcome, i + 1))));
     expect(end).toEqual(all.includes('ok') ? ['ok', all.indexOf('ok') + 1] : failure);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test('a retry stops at a success or an error that is not retryable, and adds the requested delay', () => {
+test('a retry stops at a success or an error that is not retryable, and adds the requested delay', async () => {
   const property = fc.property(outcomes, (all) => {
     const backoff = fixedBackoff({ attempts: all.length, base: 10, retryable: ({ definite }) => definite });
     const policy = { ...backoff, told: () => 100 };
     const last = all.findIndex((outcome, i) => outcome !== 'definite' || i === all.length - 1);
     expect(endOf((ctx) => ctx.retry(policy, (n) => ending(ctx, all[n - 1], 1)))).toEqual([all[last], 1 + 111 * last]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('timers and sleeps that begin on a frozen clock take their whole time after it resumes', () => {

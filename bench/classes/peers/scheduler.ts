@@ -1,5 +1,5 @@
 /** Searches the cache with fast-check's scheduler, which reorders promises and has no faults. Its arguments are those of hand-made.ts. */
-import { asyncProperty, check, scheduler, type Scheduler } from 'fast-check';
+import { assert, property, scheduler, type Scheduler } from 'fast-check';
 import { Refill, type Store } from '../refill.ts';
 import { watchStaleReads } from './stale-reads.ts';
 
@@ -35,5 +35,5 @@ async function holds(order: Scheduler): Promise<boolean> {
   return failure === undefined;
 }
 
-const { failed } = await check(asyncProperty(scheduler(), holds), { seed: Number(seed), numRuns: Number(runs) });
-process.exitCode = failed ? 1 : 0;
+await assert(property(scheduler(), holds), { seed: Number(seed), numRuns: Number(runs), noDefaultPlugins: true });
+process.exitCode = hasFailed ? 1 : 0;

@@ -26,12 +26,12 @@ function header(runner: Runner, asserts: boolean): string {
 
 const TITLE = 'the durable shop keeps every confirmed order, under any faults';
 
-const propertyTest = (runner: Runner, design: string, module: string): string => `import * as fc from 'fast-check';
+const propertyTest = (design: string, module: string): string => `import * as fc from 'fast-check';
 import { run } from 'orrery';
 import { expectRun, faultSchedules, seeds } from 'orrery/testing';
 import { durableShop, unsafeShop } from './${module}';
 
-test('${TITLE}', ${runner === 'vitest' ? '{ timeout: 0 }, ' : ''}async () => {
+test('${TITLE}', async () => {
   await fc.assert(
     fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
       expectRun(() => run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
@@ -46,28 +46,17 @@ test('the unsafe shop loses orders in a crash', () => {
 });
 `;
 
-function asyncTest(runner: Runner, module: string): string {
-  const unsafe = "assertHolds(unsafeShop, { seed: 'crash' })";
-  const check = '/confirmed orders are kept/';
-  const rejection =
-    runner === 'node' ? `assert.rejects(${unsafe}, ${check})` : `expect(${unsafe}).rejects.toThrow(${check})`;
-  const options = runner === 'vitest' ? '{ timeout: 0 }, ' : '';
-  return `import { assertHolds } from 'orrery/test';
-import { durableShop, unsafeShop } from './${module}';
-
-// A bug that needs two well-timed faults can take thousands of schedules.
-test('${TITLE}', ${options}() =>
-  assertHolds(durableShop, { schedules: 1000 }));
-
-test('the unsafe shop loses orders in a crash', ${options}() =>
-  ${rejection});
-`;
-}
-
 /** Without a transformer, Jest cannot import the scenario, which is an ES module. The search loads it itself. */
-const searchTest = (design: string): string => `const { assertHolds } = require('orrery/test');
+function searchTest(runner: Runner, design: string, jest: JestSetup | undefined): string {
+  const unsafe = "() => assertHolds(file, { scenario: 'unsafe-shop', seed: 'crash' })";
+  const check = '/confirmed orders are kept/';
+  const entry =
+    jest?.typed === false
+      ? "const { assertHolds } = require('orrery/test');"
+      : "import { assertHolds } from 'orrery/test';";
+  return `${entry}
 
-const file = require.resolve('./${design}');
+const file = ${located(design, runner)};
 
 test('${TITLE}', () => {
   // A bug that needs two well-timed faults can take thousands of schedules.
@@ -75,16 +64,20 @@ test('${TITLE}', () => {
 });
 
 test('the unsafe shop loses orders in a crash', () => {
-  expect(() => assertHolds(file, { scenario: 'unsafe-shop', seed: 'crash' })).toThrow('confirmed orders are kept');
+  ${runner === 'node' ? `assert.throws(${unsafe}, ${check})` : `expect(${unsafe}).toThrow(${check})`};
 });
 `;
+}
+
+const located = (file: string, runner: Runner): string =>
+  runner === 'jest' ? `require.resolve('./${file}')` : `new URL('${file}', import.meta.url)`;
 
 /** Returns the test of a starter. `design` is the design's file in the same folder. */
 export function testText(runner: Runner, design: string, jest: JestSetup | undefined, starter: Starter): string {
-  if (jest?.typed === false) return searchTest(design);
+  if (jest?.typed === false) return searchTest(runner, design, jest);
   const module = jest === undefined ? design : design.replace(/\.ts$/, jest.importExtension);
   const imports = jest?.hasGlobals ? '' : header(runner, starter === 'async');
-  return imports + (starter === 'async' ? asyncTest(runner, module) : propertyTest(runner, design, module));
+  return imports + (starter === 'async' ? searchTest(runner, design, jest) : propertyTest(design, module));
 }
 
 /**
@@ -92,10 +85,9 @@ export function testText(runner: Runner, design: string, jest: JestSetup | undef
  * test in a subfolder has to locate its scenario.
  */
 export function tutorialTest(text: string, runner: Runner, jest: JestSetup | undefined, isInRoot: boolean): string {
-  const located = runner === 'jest' ? "require.resolve('./$1')" : "new URL('$1', import.meta.url)";
-  const test = isInRoot ? text : text.replace(/(?<=assertHolds\()'(.*?)'/, located);
+  const test = isInRoot ? text : text.replace(/(?<=assertHolds\()'(.*?)'/, located('$1', runner));
   const body = test.replace(header('node', false), '');
   if (jest?.typed === false) return body.replace(/import (.*) from (.*);/, 'const $1 = require($2);');
   const imports = jest?.hasGlobals ? '' : header(runner, false);
-  return imports + (runner === 'vitest' ? body.replace('() =>', '{ timeout: 0 }, () =>') : body);
+  return imports + body;
 }

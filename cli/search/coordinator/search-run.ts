@@ -4,7 +4,8 @@ import { Coordinator, isPrimaryFailure, secondaryChecksOf } from '../../../sim/s
 import { wantedKey } from '../../../sim/search/results/findings.ts';
 import { withExperiments } from '../../../sim/search/results/experiment-summary.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
-import type { Uses } from '../../../harness/load/uses.ts';
+import { filesOf, type Uses } from '../../../harness/load/uses.ts';
+import { noteUsedFiles } from '../../host/caller.ts';
 import { spacesOf, type Spaces } from '../../../sim/search/repros/neighbourhood.ts';
 import { subjectOf, type SearchSubject } from '../../../sim/search/results/tally.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
@@ -217,6 +218,7 @@ export class SearchRun implements Interruptible {
       this.hasRun = true;
       clearTimeout(timer);
       clearInterval(keeping);
+      noteUsedFiles(filesOf(this.plan.one, this.usedFiles));
     }
     if (this.broken !== undefined) throw this.broken.error;
   }

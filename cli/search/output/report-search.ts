@@ -1,5 +1,6 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
+import type { SearchResult } from '../../../harness/host/search-process.ts';
 import { searchFormats, type SearchFormats } from '../../../reports/search/formats.ts';
 import { searchOutline } from '../../../reports/search/search-outline.ts';
 import type { Warning, WarningPolicy } from '../../../sim/base/diagnostics/warning.ts';
@@ -65,8 +66,7 @@ export async function deliverSearch(
   const notices = printed.toSorted((a, b) => (a.message < b.message ? -1 : 1));
   const print = (published: SearchEntry): void => {
     const whole = { ...published, notices, policy };
-    const outline = outlineFile();
-    if (outline !== undefined) writeAtomically(outline, JSON.stringify(searchOutline(whole)));
+    answerTest(whole, one);
     printFormats(searchFormats({ ...whole, ...CALLER, isMerged }, verbose), reporters, terminal);
   };
   let entry: SearchEntry;
@@ -82,6 +82,18 @@ export async function deliverSearch(
   // The file of a shard is the input of `orrery merge`.
   if (verbose || file.parts.some(({ of }) => of > 1)) terminal.err(`search file: ${files.path}`);
   return exitCodeFor(searchOutline({ ...entry, notices, policy }).status);
+}
+
+/** Passes the result to `assertHolds`, if that has started the search. */
+function answerTest(entry: SearchEntry, one: LoadedScenario | undefined): void {
+  const path = outlineFile();
+  if (path === undefined) return;
+  const { files = [] } = entry.summary.coverage;
+  const result: SearchResult = {
+    outline: searchOutline(entry),
+    files: files.map((own) => ({ ...own, file: resolve(dirname(one?.file ?? ''), own.file) })),
+  };
+  writeAtomically(path, JSON.stringify(result));
 }
 
 /** Prints or writes the findings for each reporter. */

@@ -6,6 +6,7 @@ import {
   run,
   scheduleJson,
   SimulationError,
+  type Coverage,
   type Repro,
   type RunResult,
   type Scenario,
@@ -38,7 +39,8 @@ import { withHostWrappers } from '../../../sim/world/host/calls.ts';
 import { rejectUnhandled, withHostGuard } from '../../host/host-guard.ts';
 import { postNote, saveCode, serve, watched } from '../../host/run-activity.ts';
 import { SharedObjects } from '../../load/shared-objects.ts';
-import { loadWorkerScenario } from '../../load/worker-scenario.ts';
+import type { LineCounter } from '../../../harness/lines/line-counter.ts';
+import { loadCounted } from './counted-scenario.ts';
 import { recordAgain } from '../../../harness/pages/recordings.ts';
 import { undecidedIfStale } from '../../run/stale-repro.ts';
 import { runOrderSearch } from './order-worker.ts';
@@ -83,6 +85,7 @@ const textOf = (error: Error): string => messageOf(error, setting.base);
 
 /** The scenario, loaded once for all tasks. */
 let scenario: Promise<Scenario> | undefined;
+let lines: LineCounter | undefined;
 let observer = new RunObserver();
 /** The fault search, created by its first task. A measurement of tolerances has one for each amount. */
 let search: { readonly spaces: Spaces; readonly timing: SearchTiming | undefined } | undefined;
@@ -104,7 +107,7 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Res
   stopFlag = new Int32Array(given.stop);
   if (task.kind === 'reset') return reset();
   try {
-    const loaded = await (scenario ??= loadWorkerScenario(setting).then(observed));
+    const loaded = await (scenario ??= load());
     isInvestigating = task.kind === 'investigate';
     used = { runs: 0, events: 0 };
     if (task.kind === 'report') {
@@ -150,7 +153,7 @@ type Response = Answer | FindingEntry | Reset | WorkerError;
 const shared = IS_REUSED ? new SharedObjects() : undefined;
 
 function reset(): Reset {
-  scenario = search = watch = undefined;
+  scenario = lines = search = watch = undefined;
   return { isReusable: shared?.reset() === true };
 }
 
@@ -204,7 +207,9 @@ function runBaseline(loaded: Scenario, time: number): Baseline {
   return { ...observer.observed, run, isCutShort };
 }
 
-function observed(given: Scenario): Scenario {
+async function load(): Promise<Scenario> {
+  const { scenario: given, lines: counter } = await loadCounted(setting);
+  lines = counter;
   const preferring = preferringNew(given, () => setting.known ?? []);
   const loaded = countingRuns(preferring, countRun);
   const followed = withWorld(hasPrograms() ? withSharedBaseline(loaded) : loaded, (world) => {
@@ -239,6 +244,7 @@ const divergenceWatch = (): DivergenceWatch =>
 function runSchedules(loaded: Scenario, { indices, again = false, timing, bail }: Batch): Schedules {
   const began = performance.now();
   let hasFailed = false;
+  let sent: Coverage['files'];
   const outcomes = indices.flatMap((index) => {
     if (hasFailed || (!again && schedulesStopped())) return [];
     pulse.beginSchedule();
@@ -246,7 +252,11 @@ function runSchedules(loaded: Scenario, { indices, again = false, timing, bail }
     if (index >= space.size) return [];
     const outcome = outcomeAt(space, index);
     hasFailed = bail !== undefined && isPrimaryFailure(outcome, bail.secondary);
-    return outcome;
+    // The lines are cumulative, so an outcome needs them only if they have changed within its batch.
+    const files = hasFailed || outcome.coverage.handlers === undefined ? sent : lines?.coverage;
+    if (files === undefined || files === sent) return outcome;
+    sent = files;
+    return { ...outcome, coverage: { ...outcome.coverage, files } };
   });
   return { outcomes, took: performance.now() - began };
 }

@@ -26,6 +26,15 @@ export const hasInspector = (): boolean => realProcess().features.inspector;
 /** Whether a debugger can attach to this process. */
 export const isDebugged = (): boolean => hasInspector() && builtIn('node:inspector').url() !== undefined;
 
+/** Returns whether c8, Node's test runner or Vitest measures this thread's coverage. */
+export function isCoverageMeasured(): boolean {
+  const vitest: { config?: { coverage?: { enabled?: boolean } } } | undefined = Reflect.get(
+    globalThis,
+    '__vitest_worker__',
+  );
+  return Boolean(realProcess().env['NODE_V8_COVERAGE'] || vitest?.config?.coverage?.enabled);
+}
+
 /** False in a browser, and in the runtimes that only imitate Node. */
 export const canInterrupt = (): boolean => nodeModule('node:vm') !== undefined && otherRuntime() === undefined;
 

@@ -9,7 +9,14 @@ import { countAtMost } from '../../base/binary-search.ts';
 import { groupBy, valueAt } from '../../base/collections.ts';
 import { authorOf, type Author } from '../../base/source-line.ts';
 import { stackHere } from '../../world/host/simulated-host.ts';
-import { builtIn, canInterrupt, hasInspector, isDebugged, realProcess } from '../hangs/interrupt.ts';
+import {
+  builtIn,
+  canInterrupt,
+  hasInspector,
+  isCoverageMeasured,
+  isDebugged,
+  realProcess,
+} from '../hangs/interrupt.ts';
 
 const newSession = () => new (builtIn('node:inspector').Session)();
 type Session = ReturnType<typeof newSession>;
@@ -76,6 +83,20 @@ const accessorOf = (name: string): string =>
 /** The URLs of the thread's scripts by their ids. */
 const urls = new Map<string, string>();
 
+let keeper: Session | undefined;
+
+/**
+ * When its last debugger ends, V8 discards its counters of blocks, after which c8 and Vitest report every branch as covered.
+ * A thread that is measured therefore keeps one debugger, which never pauses.
+ */
+function keepBlockCoverage(): void {
+  if (keeper !== undefined || !isCoverageMeasured()) return;
+  keeper = newSession();
+  keeper.connect();
+  keeper.post('Debugger.enable');
+  keeper.post('Debugger.setSkipAllPauses', { skip: true });
+}
+
 export class Closures {
   private readonly session: Session;
   private isDebugging = false;
@@ -107,6 +128,7 @@ export class Closures {
 
   /** It lists all scripts, which takes some milliseconds. */
   private startDebugging(): void {
+    keepBlockCoverage();
     if (!this.isDebugging) this.post('Debugger.enable', {});
     this.isDebugging = true;
   }

@@ -8,11 +8,13 @@ import { byName } from '../../base/by-name.ts';
 import { checkIdOf } from '../../check/core/check-id.ts';
 import { parseSchedule, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../../faults/core/family.ts';
+import { codeUsageOf, type CodeUsage } from '../../run/code-usage.ts';
 import type { RunResult } from '../../run/result.ts';
 import { mergeCalls, type CallCoverage } from './call-coverage.ts';
 import { effectOf, familyOf } from '../../faults/core/traits.ts';
 import { mergeFailureOutages, type FailureOutage } from './failure-outages.ts';
 import { faultTimesOf, mergeFaultTimes, type FaultTimes } from './fault-times.ts';
+import { mergeLineCoverage, type FileCoverage } from './line-coverage.ts';
 import { addCounts, sortedCounts, type Counts, type CountTree } from './merge.ts';
 import type { SessionSummary } from '../../run/session-summary.ts';
 import { mergeSessions } from './session-coverage.ts';
@@ -27,7 +29,7 @@ import { mergeWorkWarnings, type WorkWarning } from './work-warnings.ts';
 export type Cell = Counts<'planned' | 'felt'>;
 
 /** Counts of the situations that the runs of a search exercised. */
-export interface Coverage {
+export interface Coverage extends CodeUsage {
   readonly schedules: number;
   /** The total virtual time of all runs, in µs. */
   readonly virtualTime: number;
@@ -65,6 +67,8 @@ export interface Coverage {
   readonly outages?: readonly FailureOutage[];
   /** When faults were injected. Absent if there were none, and in search files from before release 0.6.0. */
   readonly faultTimes?: FaultTimes;
+  /** The lines of the user's files that never ran. Only the search of a file with custom nodes has them, unless it has failed. */
+  readonly files?: readonly FileCoverage[];
   /** The mistakes in the code of actors. Absent if there are none. */
   readonly actorWarnings?: readonly ActorWarning[];
   /** @internal The signs of a vacuous pass that all runs share. */
@@ -103,6 +107,12 @@ export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
   return new CoverageSum().add(a).add(b).total;
 }
 
+/** A worker also counts the lines that it runs to shrink a failure, so after a failure they would depend on the workers. */
+export function finalCoverage(coverage: Coverage, failures: number): Coverage {
+  const { files: _, ...withoutFiles } = coverage;
+  return failures > 0 ? withoutFiles : coverage;
+}
+
 /** Adds coverages in place, because a search's tables are much larger than those of one schedule. */
 export class CoverageSum {
   schedules = 0;
@@ -121,6 +131,7 @@ export class CoverageSum {
       routeWarnings,
       calls,
       outages,
+      files,
       ...counts
     } = coverage;
     const { details } = this;
@@ -134,6 +145,7 @@ export class CoverageSum {
       ...mergeList('actorWarnings', details, actorWarnings, mergeActorWarnings),
       ...mergeList('reasons', details, reasons, mergeReasons),
       ...mergeList('outages', details, outages, mergeFailureOutages),
+      ...(files ? mergeList('files', details, files, mergeLineCoverage) : details.files && { files: details.files }),
       ...mergeList('sessions', details, sessions, mergeSessions),
       ...mergeList('routeWarnings', details, routeWarnings, mergeRouteWarnings),
       ...((details.calls ?? calls) && { calls: mergeCalls([...(details.calls ?? []), ...(calls ?? [])]) }),
@@ -205,6 +217,7 @@ export function coverageOf(
     sometimes,
     unjudged: Object.fromEntries(unevaluated.map((check) => [check, 1])),
     checks,
+    ...codeUsageOf(result),
     ...(faultTimes && { faultTimes }),
     ...(result.actorWarnings && { actorWarnings: result.actorWarnings }),
     ...(vacuity && { vacuity }),

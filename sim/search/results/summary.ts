@@ -7,6 +7,7 @@ import type { Aftermath } from '../../run/aftermath.ts';
 import type { Repro } from '../../run/repro.ts';
 import type { Oracle, Suspect, UntestedSubject } from '../../world/experiment.ts';
 import {
+  finalCoverage,
   mergeCoverage,
   neverFired,
   unexercised,
@@ -312,7 +313,8 @@ export function mergeSummaries(a: SearchSummary, b: SearchSummary): SearchSummar
     const expected = 'the entries of the other summary; run all shards with the same known findings';
     throw new ConfigError('summary.known', b.known?.entries ?? [], expected);
   }
-  const coverage = mergeCoverage(a.coverage, b.coverage);
+  const failures = a.violated + a.broke + b.violated + b.broke;
+  const coverage = finalCoverage(mergeCoverage(a.coverage, b.coverage), failures);
   return {
     ...a,
     ...(a.known && { known: addOccurrences(a.known, b.known) }),

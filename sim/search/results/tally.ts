@@ -7,7 +7,7 @@ import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { VERSION } from '../../run/version.ts';
-import { CoverageSum, NO_COVERAGE, type Coverage, type FaultReach } from '../coverage/coverage.ts';
+import { CoverageSum, finalCoverage, NO_COVERAGE, type Coverage, type FaultReach } from '../coverage/coverage.ts';
 import { addOccurrences, type KnownSummary } from '../known/known-finding.ts';
 import type { TriagedOutcome } from '../known/triage.ts';
 import type { Findings } from './findings.ts';
@@ -80,7 +80,7 @@ export class Tally {
 
   /** Returns the summary so far. */
   summary(subject: SearchSubject, findings: Pick<Findings, 'found' | 'notReproduced' | 'runs'>): SearchSummary {
-    const { coverage } = this;
+    const coverage = finalCoverage(this.coverage, this.counts.violated + this.counts.broke);
     return {
       ...subject,
       schedules: this.schedules,

@@ -29,6 +29,10 @@ function remedyFor(uncopied: object): string {
 export class ActorGuard {
   /** Set if an actor extends a model. Nothing is then reported about the model's own code. */
   extendsModel = false;
+  /** By the number of a message, whether a node of the role has received it. */
+  readonly received: boolean[] = [];
+  /** The messages for which the role's async nodes have listed a handler. */
+  readonly listened = new Set<string>();
   private readonly world: World;
   private readonly role: string;
   readonly waits: ForgottenWaits;

@@ -31,6 +31,8 @@ export class Guards {
   watchesInputs = true;
   /** The bundled code of the nodes that run a file. */
   readonly fileCode = new Set<string>();
+  /** The options that the scenario has not set, and that would try more of an API that its code has used. */
+  readonly unsetOptions = new Set<'synchronous' | 'clockSteps'>();
   /** Whether the result lists the fields of the final state. */
   listsState = false;
   /** The number of each role's first waits that get a stack trace. Set it before adding nodes. */

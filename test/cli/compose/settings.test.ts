@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { initProject } from '../../../cli/commands/init.ts';
 import { isComposeFile } from '../../../harness/load/loaded-scenario.ts';

@@ -2,7 +2,7 @@
  * Generates designs for the properties that compare runs with each other. The generator does not know whether a design is healthy. It
  * records only its shape: which components each endpoint needs, and where the writes of each endpoint must end up.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 
 export type Fields = Record<string, unknown>;

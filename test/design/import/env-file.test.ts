@@ -1,6 +1,6 @@
 /** Env files and interpolation. test/real/compose.real.ts compares both with Compose itself. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseEnvFile } from '../../../project/compose/env-file.ts';
 import { interpolate } from '../../../project/compose/variables.ts';
 import { isAccepted } from '../../../sim/base/errors.ts';
@@ -47,13 +47,13 @@ const name = fc.stringMatching(/^[A-Z_][A-Z\d_]{0,3}$/);
 const text = fc.string({ unit: fc.constantFrom(...'aA0 \t\n\r#=:-+?"\'\\${}é😀') });
 const escaped = (value) => value.replaceAll(/["\\$]/g, '\\$&');
 
-test('any value survives double quotes, with any layout', () => {
+test('any value survives double quotes, with any layout', async () => {
   const layout = fc.record({
     start: fc.constantFrom('', ' ', 'export ', '# "\n'),
     equals: fc.constantFrom('=', ' = ', ': '),
     end: fc.constantFrom('\n', '\r\n', " # it's\n"),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(name, text, layout)), (lines) => {
       const file = lines.map(
         ([key, value, { start, equals, end }]) => `${start}${key}${equals}"${escaped(value)}"${end}`,
@@ -63,12 +63,12 @@ test('any value survives double quotes, with any layout', () => {
   );
 });
 
-test('any text gives variables or a ConfigError', () => {
-  const outcomes = fc.sample(text, 500).map((value) => isAccepted(() => read(`A=${value}`)));
+test('any text gives variables or a ConfigError', async () => {
+  const outcomes = (await fc.sample(text, 500)).map((value) => isAccepted(() => read(`A=${value}`)));
   expect(new Set(outcomes)).toEqual(new Set([true, false]));
 });
 
-test('a template evaluates as its tree does, and values are never expanded again', () => {
+test('a template evaluates as its tree does, and values are never expanded again', async () => {
   const key = fc.constantFrom('A', 'B');
   const { tree } = fc.letrec((tie) => ({
     tree: fc.array(
@@ -93,7 +93,7 @@ test('a template evaluates as its tree does, and values are never expanded again
         return isSet ? values[part.key] : evaluate(part.operand, values);
       })
       .join('');
-  fc.assert(
+  await fc.assert(
     fc.property(tree, fc.dictionary(key, text), (parts, values) => {
       expect(interpolate(print(parts), { get: (one) => values[one], onUnset() {} }, 'x')).toBe(evaluate(parts, values));
     }),

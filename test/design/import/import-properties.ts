@@ -1,6 +1,6 @@
 /** Every imported design parses, runs and holds without faults, whatever the shape of the system. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDesign } from '../../../design/index.ts';
 import { runDesign } from '../../support/run-design.ts';
 import { compose, deployment, env, imported, manifests, object, service } from './imported.ts';
@@ -150,22 +150,21 @@ export function testImportedDesigns(runs: number, duration: string): void {
     ['Kubernetes', asKubernetes],
   ] as const;
 
-  test.each(formats)('a design from generated %s files is valid', (_format, write) => {
+  test.each(formats)('a design from generated %s files is valid', async (_format, write) => {
     const isValid = (all) => void expect(parseDesign(imported(write(all)).text, 'imported').problems).toEqual([]);
-    fc.assert(fc.property(workloads, isValid), {
+    await fc.assert(fc.property(workloads, isValid), {
       seed: 1,
       numRuns: 4 * runs,
       endOnFailure: true,
-      includeErrorInReport: true,
     });
   });
 
   test.each(formats)(
     'a design from generated %s files holds without faults',
-    (_format, write) => {
-      fc.assert(
+    async (_format, write) => {
+      await fc.assert(
         fc.property(workloads, (all) => expectToHold(write(all), duration)),
-        { seed: 2, numRuns: runs, endOnFailure: true, includeErrorInReport: true },
+        { seed: 2, numRuns: runs, endOnFailure: true },
       );
     },
     600_000,

@@ -1,6 +1,6 @@
 /** Each request takes exactly one route at every router that it passes. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { counterOf, runDesign } from '../../support/run-design.ts';
 import { compose, imported } from './imported.ts';
 
@@ -23,11 +23,11 @@ function servedBy(targets, others = {}) {
   return (name) => counterOf(result, name, 'served');
 }
 
-test('in any graph of routers, each request reaches one backend, and each backend gets requests @slow', () => {
+test('in any graph of routers, each request reaches one backend, and each backend gets requests @slow', async () => {
   const names = ['proxy0', 'proxy1', 'relay', 'proxy2', 'cart', 'blog', 'shop'];
   const later = (i, minLength, maxLength?) => fc.subarray(names.slice(i + 1), { minLength, maxLength });
   const graphs = fc.record({ proxy0: later(0, 2), proxy1: later(1, 1), relay: later(2, 1, 1), proxy2: later(3, 2) });
-  fc.assert(
+  await fc.assert(
     fc.property(graphs, (graph) => {
       const reached = new Set(['proxy0']);
       for (const name of reached) for (const next of graph[name] ?? []) reached.add(next);

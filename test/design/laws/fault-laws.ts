@@ -1,6 +1,6 @@
 /** Three laws that every design with default settings keeps, because production systems do. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { ms } from '../../../sim/index.ts';
 import '../../support/property-seed.ts';
@@ -46,7 +46,7 @@ const failuresOf = (result) =>
   );
 
 function testStart(numRuns) {
-  test('without faults, no request to a store fails, also in the first seconds', () => {
+  test('without faults, no request to a store fails, also in the first seconds', async () => {
     const property = fc.property(stores, oneOf(0, 1, 3), seeds, (store, servers, seed) => {
       const api = { type: 'server', instances: servers, calls: 'store' };
       const components = servers === 0 ? { users: users('store'), store } : { users: users('api'), api, store };
@@ -54,15 +54,15 @@ function testStart(numRuns) {
       expect(requestsBetween(result).length).toBeGreaterThan(10);
       expect(failuresOf(result)).toEqual([]);
     });
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
   });
 
-  test('without faults, no request to a system of any components fails', () => {
+  test('without faults, no request to a system of any components fails', async () => {
     const property = fc.property(subsystems('a'), seeds, (subsystem, seed) => {
       const result = runDesign(designText([{ ...subsystem, actions: [] }], { checks: [], seconds: 4 }), { seed });
       expect(failuresOf(result)).toEqual([]);
     });
-    fc.assert(property, { numRuns: Math.ceil(numRuns / 4) });
+    await fc.assert(property, { numRuns: Math.ceil(numRuns / 4) });
   });
 }
 
@@ -79,7 +79,7 @@ function testQuickRestart(numRuns) {
     share: between(0, 100),
     seed: seeds,
   });
-  test('a restart that is shorter than the detection time causes no failover, and loses no synced write', () => {
+  test('a restart that is shorter than the detection time causes no failover, and loses no synced write', async () => {
     const property = fc.property(restarts, ({ type, replicas: set, failover, kind, at, share, seed }) => {
       const lag = set.endsWith('async') ? { 'replication lag': '200ms' } : {};
       const db = { type, replicas: set, ...lag, ...(failover === 500 ? {} : { failover: `${failover}ms` }) };
@@ -101,7 +101,7 @@ function testQuickRestart(numRuns) {
       if (kind === 'crash' && !set.endsWith('async') && result.operations.some(isUnsynced)) return;
       expect([total(result, 'db.1', 'elections'), total(result, 'db', 'elections')]).toEqual([2, 2]);
     });
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
   });
 }
 
@@ -115,7 +115,7 @@ function testPassedOnErrors(numRuns) {
     down: between(300, 1500),
     seed: seeds,
   });
-  test("a dependency's reset or timeout ejects no healthy instance", () => {
+  test("a dependency's reset or timeout ejects no healthy instance", async () => {
     const property = fc.property(chains, ({ instances, dependency, hop, policy, fault, down, seed }) => {
       const components = {
         users: { ...users('lb', '0%'), rate: '60/s' },
@@ -129,7 +129,7 @@ function testPassedOnErrors(numRuns) {
       expect(failuresOf(result).length).toBeGreaterThan(0);
       expect(total(result, 'lb', 'ejected')).toBe(0);
     });
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
   });
 }
 

@@ -1,6 +1,6 @@
 /** The items of one request, from evidence that is given directly. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertAccounted, assertFinished } from '../../../design/ledger/invariants.ts';
 import { itemsOf } from '../../../design/ledger/items.ts';
 import { Progress } from '../../../design/ledger/progress.ts';
@@ -49,7 +49,7 @@ test.each([
   ).toBe(states);
 });
 
-test('any evidence keeps the invariants, and an effect is not lost while it may be in a queue', () => {
+test('any evidence keeps the invariants, and an effect is not lost while it may be in a queue', async () => {
   const held = fc.record({
     times: fc.constantFrom(undefined, 0, 1, 2),
     acknowledged: fc.constantFrom(undefined, acknowledged),
@@ -71,7 +71,7 @@ test('any evidence keeps the invariants, and an effect is not lost while it may 
     expect(states.includes('repeated')).toBe(given.held.some(({ times }) => times === 2));
     if (given.queue === 'down' || given.queue.includes('pending')) expect(states).not.toContain('lost');
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test.each([

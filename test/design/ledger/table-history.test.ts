@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TableHistory } from '../../../design/ledger/table-history.ts';
 
 const step = fc.tuple(fc.constantFrom('write', 'write', 'undo', 'read'), fc.constantFrom('a', 'b'));
 
-test('a write is missing exactly if a later snapshot has an older value or none', () => {
+test('a write is missing exactly if a later snapshot has an older value or none', async () => {
   const property = fc.property(fc.array(step, { maxLength: 20, size: 'max' }), (steps) => {
     const table = new TableHistory();
     const versions = { a: [], b: [] };
@@ -23,7 +23,7 @@ test('a write is missing exactly if a later snapshot has an older value or none'
     }
     expect(new Set(table.missing(writes).keys())).toEqual(missing);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 const WRITE = { key: 'a', value: 1, sentAt: 1, repliedAt: 2, acknowledgedAt: 3 };

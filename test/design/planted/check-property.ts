@@ -1,6 +1,6 @@
 /** Every check is violated if, and only if, an independent oracle finds harm in a design with a planted defect. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { CHECK_TYPES } from '../../../design/language/check-types.ts';
 import { CERTAIN_PLANNERS } from './certain-defects.ts';
@@ -54,9 +54,9 @@ function trial({ key, buildForClients }, choices) {
 /** `designs` is the total for all checks. */
 export function testInjectedDefects(designs) {
   const total = CHECKS.reduce((sum, check) => sum + weightOf(check), 0);
-  test.each(CHECKS.map((check, i) => [check.key, check, i]))('%s agrees with its oracle', (_key, check, seed) => {
+  test.each(CHECKS.map((check, i) => [check.key, check, i]))('%s agrees with its oracle', async (_key, check, seed) => {
     const numRuns = Math.ceil((designs * weightOf(check)) / total);
-    const trials = fc.sample(CHOICES, { numRuns, seed }).map((choices) => trial(check, choices));
+    const trials = (await fc.sample(CHOICES, { numRuns, seed })).map((choices) => trial(check, choices));
     expect(trials.flatMap(({ failure }) => failure).join('\n')).toBe('');
     // A sample that is large enough must test both directions.
     if (numRuns >= 30)

@@ -5,7 +5,7 @@
  * components before it, so stores and queues are shared at random. The builder keeps its own record of where writes go, as an oracle
  * for the checks that must hold.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { Builder, type Callee } from './design-builder.ts';
 import { CALL_SETTINGS, CONSUMER_SETTINGS, type Fields } from './harmless-settings.ts';

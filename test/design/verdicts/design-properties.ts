@@ -1,6 +1,6 @@
 /** The properties that every generated design must have. `designs` is the number of designs for each property. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { summariseRun } from '../../../reports/index.ts';
 import { crash, run, topologyOf } from '../../../sim/index.ts';
 import { applicableChecks, designText, subsystems } from './design-arbitrary.ts';
@@ -37,13 +37,13 @@ function verdictsByCheck({ verdicts }) {
 const rename = (name) => `${['Shop', 'shop api', 'z-é'][name.length % 3]}${'x'.repeat(70 - Number(name.slice(1)))}`;
 
 export function testGeneratedDesigns(designs) {
-  const holds = (...args) => {
+  const holds = async (...args) => {
     const predicate = args.pop();
-    fc.assert(fc.property(...args, predicate), { numRuns: designs, endOnFailure: true, includeErrorInReport: true });
+    await fc.assert(fc.property(...args, predicate), { numRuns: designs, endOnFailure: true });
   };
 
-  test('at light load and without faults, every applicable check holds and each request is counted once', () => {
-    holds(subsystems('a'), (system) => {
+  test('at light load and without faults, every applicable check holds and each request is counted once', async () => {
+    await holds(subsystems('a'), (system) => {
       const text = designText([system]);
       const result = runDesign(text);
       expect({ text, failures: failures(result) }).toEqual({ text, failures: [] });
@@ -61,8 +61,8 @@ export function testGeneratedDesigns(designs) {
     });
   });
 
-  test('an independent subsystem, other names and a longer run change no verdict', () => {
-    holds(subsystems('a'), subsystems('b'), (system, other) => {
+  test('an independent subsystem, other names and a longer run change no verdict', async () => {
+    await holds(subsystems('a'), subsystems('b'), (system, other) => {
       const checks = applicableChecks([system]).filter((check) => check !== 'reads' || other.isLinearizable);
       const verdicts = (all, options) => verdictsByCheck(runDesign(designText(all, { checks, ...options })));
       const expected = verdicts([system], {});
@@ -73,8 +73,8 @@ export function testGeneratedDesigns(designs) {
     });
   });
 
-  test('with every server down for the whole run, no check holds', () => {
-    holds(subsystems('a'), (system) => {
+  test('with every server down for the whole run, no check holds', async () => {
+    await holds(subsystems('a'), (system) => {
       const text = designText([system]);
       const servers = topologyOf(scenarioFrom(text), {}).nodes.filter(({ role }) => role !== 'client');
       const { verdicts } = runDesign(text, { faults: servers.map(({ id }) => crash({ node: id, at: 0 })) });

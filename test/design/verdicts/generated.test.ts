@@ -1,6 +1,6 @@
 /** A seeded sample of generated designs. generated.validate.ts runs more. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isNamedRecords, isRecordType } from '../../../design/core/record-types.ts';
 import { findTerm } from '../../../design/core/terms.ts';
 import { ACTION_TYPES } from '../../../design/framework/actions.ts';
@@ -40,7 +40,7 @@ const allFields = (prefix, fields) =>
     ...allFields(`${prefix}.${name}`, isRecordType(type) ? type.fields : isNamedRecords(type) ? type.entry.fields : []),
   ]);
 
-test('the generator sets every call option, action and field of the types that make up a service @slow', () => {
+test('the generator sets every call option, action and field of the types that make up a service @slow', async () => {
   const names = [
     'cache',
     'clients',
@@ -56,7 +56,7 @@ test('the generator sets every call option, action and field of the types that m
   ];
   const types = COMPONENT_TYPES.filter(({ name }) => names.includes(name));
   const used = new Set();
-  for (const { components, actions } of fc.sample(subsystems('a'), 1_000)) {
+  for (const { components, actions } of await fc.sample(subsystems('a'), 1_000)) {
     for (const one of Object.values(components)) {
       const type = types.find(({ name }) => name === one.type);
       if (type !== undefined) addUsed(used, type.name, type.fields, one);

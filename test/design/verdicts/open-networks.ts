@@ -5,7 +5,7 @@
  * In steady state each behaves as an independent M/M/c queue (Jackson, 1957; for fixed routes, Kelly, 1975).
  */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { summariseRun } from '../../../reports/index.ts';
 import { mmck } from '../../models/closed-forms.ts';
@@ -79,7 +79,7 @@ function textOf(stations, groups) {
 }
 
 export function testOpenNetworks(designs) {
-  test("throughput, utilisation and mean latency agree with Jackson's formulas and Little's law", () => {
+  test("throughput, utilisation and mean latency agree with Jackson's formulas and Little's law", async () => {
     const deviations = { throughput: [], utilisation: [], latency: [] };
     const property = fc.property(networks, (network) => {
       const stations = solve(network);
@@ -119,7 +119,7 @@ export function testOpenNetworks(designs) {
       }
       for (const [metric, [first]] of Object.entries(own)) deviations[metric].push(first);
     });
-    fc.assert(property, { numRuns: designs, endOnFailure: true, includeErrorInReport: true });
+    await fc.assert(property, { numRuns: designs, endOnFailure: true });
     // A bias that is too small to see in one design shows in the mean over all.
     for (const [metric, all] of Object.entries(deviations)) {
       const bias = all.reduce((sum, one) => sum + one, 0) / Math.sqrt(all.length);

@@ -1,6 +1,6 @@
 /** Any forest of spans gives a design that is valid and runs. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { learnDesign } from '../../../learn/index.ts';
 import { learn, span, traces } from './recordings.ts';
 
@@ -38,7 +38,7 @@ function treeOf(nodes, n) {
   return built[0];
 }
 
-test('any forest of spans gives a design that is valid, runs, and is the same each time @slow', () => {
+test('any forest of spans gives a design that is valid, runs, and is the same each time @slow', async () => {
   const forest = fc.array(node, { minLength: 1, maxLength: 25, size: 'max' });
   const property = fc.property(forest, fc.constantFrom(1, 3, 30), fc.constantFrom(5, 1_000), (nodes, count, kept) => {
     const spans = traces(count, (n) => treeOf(nodes, n)).filter((_, i) => i % kept !== kept - 1);
@@ -46,5 +46,5 @@ test('any forest of spans gives a design that is valid, runs, and is the same ea
     expect(learnDesign(spans, { source: 'test' }).text).toBe(learned);
     expect(Object.keys(simulate(5)).length).toBeGreaterThan(0);
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });

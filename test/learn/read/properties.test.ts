@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError } from '../../../sim/index.ts';
 import { EPOCH, FORMATS, SAMPLE, read, span } from './writers.ts';
 
@@ -37,8 +37,8 @@ const edits = fc.array(
 );
 
 describe.each(Object.entries(FORMATS))('%s', (_name, write) => {
-  test('gives the written spans in chunks of any size', () => {
-    fc.assert(
+  test('gives the written spans in chunks of any size', async () => {
+    await fc.assert(
       fc.property(recordings, fc.integer({ min: 1, max: 200 }), (spans, size) => {
         const expected = spans.map((each) => ({ ...each, operation: each.name, follows: false, hasResponse: false }));
         expect(read(write(spans), size)).toEqual({ spans: expected, warnings: [] });
@@ -47,8 +47,8 @@ describe.each(Object.entries(FORMATS))('%s', (_name, write) => {
     );
   });
 
-  test('gives valid spans or a ConfigError after edits, whatever the chunks', () => {
-    fc.assert(
+  test('gives valid spans or a ConfigError after edits, whatever the chunks', async () => {
+    await fc.assert(
       fc.property(edits, fc.integer({ min: 1, max: 40 }), fc.option(fc.nat(5000)), (changes, size, cut) => {
         let text = write(SAMPLE);
         for (const [at, length, insert] of changes)

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CallError, crash, defineActor, defineScenario, holds, ms, run, s } from '../../../sim/index.ts';
 import { cardProvider, emptyLedger, postEntry, sumOfBalances } from '../../../models/index.ts';
 
-test('a ledger balances after any entries, and posting is idempotent', () => {
+test('a ledger balances after any entries, and posting is idempotent', async () => {
   const accounts = fc.constantFrom('bank', 'sales', 'constructor', '__proto__');
   const entry = fc.record({
     id: fc.integer({ max: 9, min: 0 }).map(String),
@@ -11,7 +11,7 @@ test('a ledger balances after any entries, and posting is idempotent', () => {
     to: accounts,
     amount: fc.integer(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry), (entries) => {
       const ledger = emptyLedger();
       for (const { id, from, to, amount } of entries) {

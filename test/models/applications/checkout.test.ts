@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, crash, defineScenario, holds, linkDelay, ms, run, s, uniform } from '../../../sim/index.ts';
 import { requestMix, cardProvider, checkout, client, eventStore, openLoop, warehouse } from '../../../models/index.ts';
 
@@ -42,14 +42,14 @@ function sold(goods, { stock: pieces, customers, seed }) {
   return count;
 }
 
-test('[I3a] check-then-take sells at most S + c - 1 and sometimes more than S, and reserving never oversells', () => {
+test('[I3a] check-then-take sells at most S + c - 1 and sometimes more than S, and reserving never oversells', async () => {
   let most = 0;
   const rush = fc.record({
     stock: fc.integer({ min: 1, max: 5 }),
     customers: fc.integer({ min: 2, max: 9 }),
     seed: fc.nat(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(rush, (drawn) => {
       const { stock, customers } = drawn;
       const looked = sold('look-first', drawn);

@@ -1,6 +1,6 @@
 /** The data loss and downtime caused by losing a store, and the ways to restore it. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   crash,
   destroy,
@@ -88,7 +88,7 @@ test('the RPO check is undecided if no store was replaced', () => {
   expect(verdictsOf(end)).toEqual(['undecided: not evaluated: no store was replaced']);
 });
 
-test('the loss metric counts the acknowledged writes that the restored store lacks @slow', () => {
+test('the loss metric counts the acknowledged writes that the restored store lacks @slow', async () => {
   const arbitrary = fc.record({
     seed: fc.string({ minLength: 1, maxLength: 4 }),
     at: fc.integer({ min: ms(500), max: s(7) }),
@@ -96,7 +96,7 @@ test('the loss metric counts the acknowledged writes that the restored store lac
     log: fc.constantFrom('off' as const, ms(100), s(1)),
     incremental: fc.constantFrom('off' as const, ms(700)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary, ({ seed, at, standby, ...backup }) => {
       const faults = [destroy({ node: 's1', at })];
       const end = endOf({ once: true, store: { standby }, backup: { full: s(3), ...backup }, faults }, seed);
@@ -164,13 +164,13 @@ describe('a planned restore', () => {
   });
 });
 
-test('point-in-time recovery restores all earlier writes and no later ones @slow', () => {
+test('point-in-time recovery restores all earlier writes and no later ones @slow', async () => {
   const arbitrary = fc.record({
     seed: fc.string({ minLength: 1, maxLength: 4 }),
     to: fc.integer({ min: ms(100), max: s(7) }),
     incremental: fc.constantFrom('off' as const, ms(700)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary, ({ seed, to, incremental }) => {
       const backup = { full: ms(1_500), keep: 10, incremental };
       const end = endOf({ once: true, backup, proxy: { planned: [{ at: s(8), to }] } }, seed);

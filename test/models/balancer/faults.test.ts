@@ -1,6 +1,6 @@
 /** Tests every policy with all features enabled, under random crashes, pauses and slow servers. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, exponential, fixedBackoff, ms, s } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
 import { crash, pause, restart, resume } from '../../../sim/world/lifecycle.ts';
@@ -131,8 +131,8 @@ function rests(one: World, id: string): boolean {
 }
 
 describe.each(POLICIES.map((make) => [make().name, make] as const))('%s', (_name, make) => {
-  test('completes every request once, leaks nothing, and runs the same with and without tracing @slow', () => {
-    fc.assert(
+  test('completes every request once, leaks nothing, and runs the same with and without tracing @slow', async () => {
+    await fc.assert(
       fc.property(fc.array(incident, { maxLength: 6 }), fc.string({ minLength: 1 }), (incidents, seed) => {
         const digests = [undefined, new Trace({})].map((trace) => {
           const one = world(make(), seed, trace);

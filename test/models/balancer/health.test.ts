@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { activeRules, freshBackend, isUsable, passiveRules } from '../../../models/balancer/health.ts';
 import { slowStart } from '../../../models/balancer/slow-start.ts';
 import { rejectedField, repeat } from '../rig.ts';
@@ -55,7 +55,7 @@ describe('passive checks', () => {
     expect(repeat(2, () => rules.failed(all[0], ends)).at(-1)).toBe(true);
   });
 
-  test('the outliers are the evaluated backends whose success rate is far below their mean', () => {
+  test('the outliers are the evaluated backends whose success rate is far below their mean', async () => {
     const backend = fc.record({
       ok: fc.integer({ min: 2, max: 6 }),
       failed: fc.constantFrom(0, 0, 1, 5),
@@ -77,7 +77,7 @@ describe('passive checks', () => {
       expect(rules.outliers(all, 50)).toEqual(expected);
       expect(rules.outliers(all, 50)).toEqual([]);
     };
-    fc.assert(fc.property(fc.array(backend, { minLength: 3, maxLength: 8 }), agree));
+    await fc.assert(fc.property(fc.array(backend, { minLength: 3, maxLength: 8 }), agree));
     expect([passiveRules({}).comparesRates, passiveRules({}).outliers(backends(9), 0)]).toEqual([false, []]);
   });
 });

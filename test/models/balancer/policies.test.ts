@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RandomStream, ms, s } from '../../../sim/index.ts';
 import {
   consistentHash,
@@ -39,7 +39,7 @@ const broken = (now = 0) => ({ ok: false, refused: false, latency: 1, now });
 describe.each(POLICIES.map((make, i) => [`${i + 1}: ${make().name}`, make] as const))(
   'the contract of balancing policies: %s',
   (_name, make) => {
-    test('picks one of the candidates, for any candidates and earlier outcomes @slow', () => {
+    test('picks one of the candidates, for any candidates and earlier outcomes @slow', async () => {
       const candidates = fc.uniqueArray(
         fc.record({ index: fc.nat(6), inFlight: fc.nat(5), weight: fc.double({ min: 0.1, max: 4, noNaN: true }) }),
         { selector: ({ index }) => index, minLength: 1 },
@@ -48,7 +48,7 @@ describe.each(POLICIES.map((make, i) => [`${i + 1}: ${make().name}`, make] as co
         minLength: 1,
         maxLength: 20,
       });
-      fc.assert(
+      await fc.assert(
         fc.property(rounds, fc.string(), (all, seed) => {
           const policy = make();
           const state = policy.init(views(7));
@@ -140,9 +140,9 @@ describe('smooth weighted round robin', () => {
     expect(after).toEqual(['-2 1 1', '-4 2 2', '1 -4 3', '-1 -3 4', '4 -2 -2', '2 -1 -1', '0 0 0']);
   });
 
-  test('is exactly fair over a whole round, and nearly fair within one @slow', () => {
+  test('is exactly fair over a whole round, and nearly fair within one @slow', async () => {
     const weights = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(weights, (all) => {
         const total = all.reduce((sum, w) => sum + w, 0);
         const chosen = sequence(smoothWeightedRoundRobin() as AnyPolicy, all, 2 * total);

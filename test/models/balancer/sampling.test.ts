@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isLessLoaded } from '../../../models/balancer/policy.ts';
 import { priorityLevels } from '../../../models/balancer/priority-levels.ts';
 import { sampleByWeight, sampleDistinct } from '../../../models/balancer/sample-distinct.ts';
@@ -36,7 +36,7 @@ describe.each([
   ['uniform', sampleDistinct],
   ['weighted', sampleByWeight],
 ])('a %s sample', (_, sample) => {
-  test('has as many distinct backends as are wanted and exist', () => {
+  test('has as many distinct backends as are wanted and exist', async () => {
     const random = stream();
     const weights = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 1, maxLength: 14, size: 'max' });
     const isDistinct = (given, wanted) => {
@@ -45,7 +45,7 @@ describe.each([
       expect(views.filter((one) => chosen.includes(one))).toHaveLength(Math.min(wanted, views.length));
       expect(chosen).toHaveLength(Math.min(wanted, views.length));
     };
-    fc.assert(fc.property(weights, fc.integer({ min: 1, max: 12 }), isDistinct));
+    await fc.assert(fc.property(weights, fc.integer({ min: 1, max: 12 }), isDistinct));
   });
 
   test.each([2, 3])('of %i among equal weights has every backend in its last place equally often', (wanted) => {

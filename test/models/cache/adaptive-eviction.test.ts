@@ -1,6 +1,6 @@
 /** ARC, 2Q and W-TinyLFU against the pseudo-code of their papers, on plain arrays with the oldest key first. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { countOnce, emptySketch, estimateOf } from '../../../models/cache/frequency-sketch.ts';
 import { arc, CacheShape, lfu, tinyLfu, twoQueue } from '../../../models/index.ts';
 import { rejectedField, repeat } from '../rig.ts';
@@ -82,7 +82,7 @@ test.each([
   ['ARC', arc(), referenceArc],
   ['2Q', twoQueue(), referenceTwoQueue],
   ['W-TinyLFU', tinyLfu({ windowShare: 0.3, protectedShare: 0.6 }), referenceTinyLfu],
-])('%s holds the same keys as its reference after every access', (_, policy, reference) => {
+])('%s holds the same keys as its reference after every access', async (_, policy, reference) => {
   const key = fc.tuple(fc.nat(19), fc.nat(19)).map((pair) => String.fromCharCode(97 + Math.min(...pair)));
   const agree = (capacity, keys) => {
     const cache = cacheOf(capacity, policy);
@@ -91,7 +91,7 @@ test.each([
       (one) => (cache.access(one), model.access(one), cache.keys() === model.lists.flat().sort().join('')),
     );
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 9 }), fc.array(fc.noBias(key), { maxLength: 300, size: 'max' }), agree),
     { numRuns: 60 },
   );

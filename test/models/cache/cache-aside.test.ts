@@ -1,6 +1,6 @@
 /** Tests cache-aside: its races and lease tokens, tiers of several servers, and near caches. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError, constant, ms, s, type NodeRef } from '../../../sim/index.ts';
 import type { Context } from '../../../sim/world/context.ts';
 import type { Flow } from '../../../sim/world/actor.ts';
@@ -240,10 +240,10 @@ describe('tiers', () => {
     expect(Math.abs(moved(naive, 'k3') - 6 / 8)).toBeLessThan(0.03);
   });
 
-  test('never return a server that is down, and return none if all are down', () => {
+  test('never return a server that is down, and return none if all are down', async () => {
     const placement = hashRing({ members: names });
     const tiers = [shardedCaches({ servers: refs, placement }), replicatedCaches(refs), singleCache(refs[0] as never)];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...keys), fc.subarray(names), fc.nat(20), (key, away, reader) => {
         for (const tier of tiers) {
           const holders = tier.holders(key, new Set(away), reader).map(({ id }) => id);

@@ -1,6 +1,6 @@
 /** Builds a client, a rate limiter, a load balancer, a caching strategy and a store, on separate nodes 1 ms apart. */
 import { expect } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, fixedBackoff, ms, s } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
 import { World } from '../../../sim/world/world.ts';
@@ -42,8 +42,8 @@ export function chainWith(place: Strategy['place'], seed: string, trace?: Trace)
  * Asserts that every operation completes once and nothing leaks under crashes, pauses and overload, with and without
  * tracing.
  */
-export function expectOneCompletionEach({ place, endless = 0 }: Strategy, numRuns: number): void {
-  fc.assert(
+export async function expectOneCompletionEach({ place, endless = 0 }: Strategy, numRuns: number): Promise<void> {
+  await fc.assert(
     fc.property(incidents(10, 600), fc.string({ minLength: 1 }), (incidentList, seed) => {
       const digests = [undefined, new Trace({})].map((trace) => {
         const world = chainWith(place, seed, trace);

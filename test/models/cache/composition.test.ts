@@ -8,8 +8,8 @@ import { STRATEGIES } from './caching-strategies.ts';
 const table = Object.entries(STRATEGIES).map(([name, strategy]) => ({ name, strategy }));
 
 describe.each(table)('client → limiter → balancer → $name → store', ({ strategy }) => {
-  test('every operation completes once and nothing leaks under crashes, pauses and overload', () => {
-    expectOneCompletionEach(strategy, 1);
+  test('every operation completes once and nothing leaks under crashes, pauses and overload', async () => {
+    await expectOneCompletionEach(strategy, 1);
   });
 
   test('without faults no operation is lost, and none is faster than a round trip to the cache', () => {

@@ -20,9 +20,12 @@ import type { KvProtocol } from '../../../models/index.ts';
 import { expectOneCompletionEach } from './caching-chain.ts';
 import { STRATEGIES, type Strategy } from './caching-strategies.ts';
 
-test.each(Object.entries(STRATEGIES))('%s: every operation completes once and nothing leaks', (_name, strategy) => {
-  expectOneCompletionEach(strategy, 40);
-});
+test.each(Object.entries(STRATEGIES))(
+  '%s: every operation completes once and nothing leaks',
+  async (_name, strategy) => {
+    await expectOneCompletionEach(strategy, 40);
+  },
+);
 
 const comesBack = FAULT_FAMILIES.filter((family) => !['corruption', 'permanent'].includes(family));
 const withoutCrashes = comesBack.filter((family) => family !== 'crash' && family !== 'zone' && family !== 'disk');

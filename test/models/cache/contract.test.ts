@@ -1,6 +1,6 @@
 /** Every strategy, used by one client at a time, responds as its store alone would. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   cache,
   cacheAside,
@@ -56,7 +56,7 @@ describe.each(STRATEGIES)('%s', (_, create, cachesWrites) => {
     return { rig, store, front, call: (message, payload) => rig.call(front, message, payload) };
   }
 
-  test('responds like its store, which ends with the same data', () => {
+  test('responds like its store, which ends with the same data', async () => {
     const agree = (requests) => {
       const { rig, store, call } = caching();
       const alone = storeOn(new Rig(), { a: 1 });
@@ -70,7 +70,7 @@ describe.each(STRATEGIES)('%s', (_, create, cachesWrites) => {
         [...'abc'].map((key) => alone.data[key] ?? null),
       );
     };
-    fc.assert(fc.property(fc.array(REQUEST, { maxLength: 25, size: 'max' }), agree), { numRuns: 15 });
+    await fc.assert(fc.property(fc.array(REQUEST, { maxLength: 25, size: 'max' }), agree), { numRuns: 15 });
   });
 
   test('loads a key once, and counts its hits and misses', () => {

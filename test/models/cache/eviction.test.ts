@@ -1,6 +1,6 @@
 /** Tests eviction policies and expiry. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NEVER, RandomStream, s } from '../../../sim/index.ts';
 import {
   CacheShape,
@@ -48,8 +48,8 @@ const steps = fc.array(step, { maxLength: 120 });
 const places = fc.integer({ min: 1, max: 7 });
 
 describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) => {
-  test('tracks exactly the cached keys, and evicts each of them once', () => {
-    fc.assert(
+  test('tracks exactly the cached keys, and evicts each of them once', async () => {
+    await fc.assert(
       fc.property(steps, places, (acts, capacity) => {
         const policy = make();
         const state = policy.init(capacity);
@@ -73,8 +73,8 @@ describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) =>
     );
   });
 
-  test('a table never exceeds its capacity and returns the values that were stored', () => {
-    fc.assert(
+  test('a table never exceeds its capacity and returns the values that were stored', async () => {
+    await fc.assert(
       fc.property(steps, places, (acts, capacity) => {
         const shape = new CacheShape<string, unknown>(capacity, make());
         const table = shape.empty();
@@ -101,8 +101,8 @@ describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) =>
   const plain = PLAIN[name];
   if (plain === undefined) return;
 
-  test('hits, misses and evicts like the reference implementation', () => {
-    fc.assert(
+  test('hits, misses and evicts like the reference implementation', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200 }), places, (acts, capacity) => {
         const policy = make();
         const state = policy.init(capacity);
@@ -136,16 +136,16 @@ describe('[C3] the classic reference strings', () => {
     const misses = [missesOn(pages, frames, fifo()), missesOn(pages, frames, lru())];
     expect([...misses, fewestMisses(pages.split(' '), frames)]).toEqual(published);
   });
-  test('LRU never misses more with more frames, on any string', () => {
-    fc.assert(
+  test('LRU never misses more with more frames, on any string', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(7), { maxLength: 80 }), fc.integer({ min: 1, max: 7 }), (pages, frames) => {
         const string = pages.join(' ');
         expect(missesOn(string, frames + 1, lru())).toBeLessThanOrEqual(missesOn(string, frames, lru()));
       }),
     );
   });
-  test.each(POLICIES)('%s never misses less than the optimum', (_name, make) => {
-    fc.assert(
+  test.each(POLICIES)('%s never misses less than the optimum', async (_name, make) => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(7), { maxLength: 60 }), fc.integer({ min: 1, max: 5 }), (numbers, frames) => {
         const pages = numbers.map(String);
         if (pages.length === 0) return;
@@ -239,8 +239,8 @@ describe('expiry', () => {
     expect(Math.abs(ttlHitRatio(1, true, 'c4-quick', 100_000) - 0.632121)).toBeLessThan(0.01);
   });
 
-  test('jitter shortens a TTL by at most its fraction, and spreads out simultaneous fills', () => {
-    fc.assert(
+  test('jitter shortens a TTL by at most its fraction, and spreads out simultaneous fills', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000_000 }), fc.double({ min: 0, max: 1, noNaN: true }), (ttl, jitter) => {
         const expiry = new Expiry({ ttl, jitter }, 'test');
         const after = expiry.after(1_000, random) - 1_000;

@@ -1,6 +1,6 @@
 /** Tests the contract that all caching strategies share, and the specifics of write-behind. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, linearizable, ms, register, s, us, type NodeRef } from '../../../sim/index.ts';
 import type { Context } from '../../../sim/world/context.ts';
 import type { Flow } from '../../../sim/world/actor.ts';
@@ -66,8 +66,8 @@ function* replies(
 }
 
 describe.each(table)('the contract of caching strategies: $name', ({ place, linearizable: sound }) => {
-  test('a single client sees the same results as from the store', () => {
-    fc.assert(
+  test('a single client sees the same results as from the store', async () => {
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 25 }), (operations) => {
         const body: Body = (front, ctx, log) => replies(operations, front, ctx, log);
         const plain = bench((_world, store) => store, body);

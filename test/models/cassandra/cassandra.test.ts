@@ -1,6 +1,6 @@
 /** Tests of the Cassandra-style store: replica placement, consistency levels, row versions and tombstone purging. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CallError, ConfigError, crash, ms, partition, run, s, type Fault, type Flow } from '../../../sim/index.ts';
 import {
   cassandraNode,
@@ -32,8 +32,8 @@ describe('replication strategies', () => {
     })
     .map((list) => Object.fromEntries(list.map(([datacentre, rack], i) => [`n${i}`, { datacentre, rack }])));
 
-  test("NetworkTopologyStrategy places each data centre's replicas on distinct nodes and on as many racks as possible", () => {
-    fc.assert(
+  test("NetworkTopologyStrategy places each data centre's replicas on distinct nodes and on as many racks as possible", async () => {
+    await fc.assert(
       fc.property(places, fc.integer({ min: 1, max: 6 }), fc.string(), (nodes, wanted, key) => {
         const datacentres = [...new Set(Object.values(nodes).map(({ datacentre }) => datacentre))];
         const copies = Object.fromEntries(datacentres.map((datacentre, i) => [datacentre, Math.max(1, wanted - i)]));
@@ -82,14 +82,14 @@ describe('consistency levels', () => {
     expect(isMet(shares(level), enough)).toBe(true);
   });
 
-  test('overlapping levels share a replica, whichever replicas respond', () => {
+  test('overlapping levels share a replica, whichever replicas respond', async () => {
     const pairs = [
       ['QUORUM', 'QUORUM'],
       ['LOCAL_QUORUM', 'LOCAL_QUORUM'],
       ['EACH_QUORUM', 'LOCAL_QUORUM'],
       ['ALL', 'ONE'],
     ] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(replicas), fc.subarray(replicas), fc.constantFrom(...pairs), (a, b, [write, read]) => {
         if (isMet(shares(write), a) && isMet(shares(read), b)) expect(a.some((node) => b.includes(node))).toBe(true);
       }),
@@ -108,8 +108,8 @@ describe('row versions', () => {
     }),
   );
 
-  test('merge commutatively, associatively and idempotently', () => {
-    fc.assert(
+  test('merge commutatively, associatively and idempotently', async () => {
+    await fc.assert(
       fc.property(cells, cells, cells, (a, b, c) => {
         expect(merge(a, b)).toEqual(merge(b, a));
         expect(merge(merge(a, b), c)).toEqual(merge(a, merge(b, c)));

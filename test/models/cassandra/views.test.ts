@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crash, isolate, ms, s, type CallError, type Fault, type Flow } from '../../../sim/index.ts';
 import { cassandraNode, simpleStrategy, type CassandraProtocol, type FoundRow } from '../../../models/index.ts';
 import type { CassandraState } from '../../../models/cassandra/cassandra-state.ts';
@@ -77,12 +77,12 @@ test('a view catches up after its base replicas crash', () => {
   expect(found).toEqual([['x', 'y', 'z']]);
 });
 
-test('a view converges on the base rows after any sequence of writes', () => {
+test('a view converges on the base rows after any sequence of writes', async () => {
   const writes = fc.array(
     fc.record({ key: fc.constantFrom('a', 'b', 'c'), room: fc.constantFrom('cats', 'dogs', null) }),
     { maxLength: 12 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(writes, (all) => {
       const rows = new Map<string, string | null>();
       const found: unknown[] = [];

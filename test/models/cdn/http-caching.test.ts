@@ -1,6 +1,6 @@
 /** Tests the rules for shared HTTP caches, case by case (RFC 9111, 5861, 9213). */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { s } from '../../../sim/index.ts';
 import { directivesOf, targetedDirectives } from '../../../models/cdn/cache-control.ts';
 import { httpDate, parseHttpDate } from '../../../models/cdn/http-date.ts';
@@ -199,8 +199,8 @@ describe('dates', () => {
     ]);
   });
 
-  test('match the calendar and survive a round trip', () => {
-    fc.assert(
+  test('match the calendar and survive a round trip', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -62_000_000_000, max: 250_000_000_000 }), (seconds) => {
         const text = httpDate(s(seconds));
         expect(text).toBe(new Date(seconds * 1_000).toUTCString());

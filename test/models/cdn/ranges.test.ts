@@ -1,6 +1,6 @@
 /** Tests range requests (RFC 9110 and 9111) at the origin and through a cache. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Flow } from '../../../sim/index.ts';
 import type { HttpResponse } from '../../../models/index.ts';
 import { missingIn, partOf, rangeIn, mergePieces, wholeOf } from '../../../models/cdn/byte-ranges.ts';
@@ -50,9 +50,9 @@ test('If-Range matches by a strong ETag or a strong modification date', () => {
 
 const TEXT = 'abcdefghijklmnopqrstuvwxyz';
 
-test('parts merge into the whole body when none is missing, in any order', () => {
+test('parts merge into the whole body when none is missing, in any order', async () => {
   const range = fc.tuple(fc.nat(25), fc.nat(25)).map(([a, b]) => [Math.min(a, b), Math.max(a, b)] as const);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(range, { minLength: 1, maxLength: 12 }), (ranges) => {
       const known = new Set(ranges.flatMap(([a, b]) => Array.from({ length: b - a + 1 }, (_, i) => a + i)));
       const all = ranges
@@ -120,14 +120,14 @@ describe.each(['whole', 'pieces'] as const)('an edge that fetches the %s', (rang
     ]);
   });
 
-  test('never mixes two versions, for any sequence of requests', () => {
+  test('never mixes two versions, for any sequence of requests', async () => {
     const wish = fc.oneof(
       fc.tuple(fc.nat(11), fc.nat(11)).map(([a, b]) => ({ range: `bytes=${Math.min(a, b)}-${Math.max(a, b)}` })),
       fc.constant<Wish>({}),
       fc.constant('1500ms'),
       fc.constantFrom(...'123456789').map((digit) => `write:${digit.repeat(12)}`),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(wish, { minLength: 2, maxLength: 14 }), (wishes) => {
         const seen = answers(world('max-age=1'), ['write:000000000000', ...wishes]);
         for (const { status, headers, body } of seen) {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   constant,
   defineActor,
@@ -312,8 +312,8 @@ describe('the retry budget', () => {
     expect(count('budget-exhausted')).toBeGreaterThan(0);
   });
 
-  test('holds for any order of requests and retries', () => {
-    fc.assert(
+  test('holds for any order of requests and retries', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.boolean(), { maxLength: 500 }),
         fc.integer({ min: 0, max: 1_000 }),

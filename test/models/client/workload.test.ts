@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeyedRandom, NEVER, constant, exponential, ms, s } from '../../../sim/index.ts';
 import type { RandomSource } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
@@ -82,8 +82,8 @@ const SHAPES: readonly (readonly [string, RateShape])[] = [
 ];
 
 describe.each(SHAPES)('the contract of rate shapes: %s', (_name, shape) => {
-  test('its bounds are never exceeded and are valid for a positive time', () => {
-    fc.assert(
+  test('its bounds are never exceeded and are valid for a positive time', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: s(40) }), fc.double({ min: 0, max: 1, noNaN: true }), (t, part) => {
         const { rate, until } = shape.bound(t);
         expect(until).toBeGreaterThan(t);

@@ -1,6 +1,6 @@
 /** Tests that every CRDT obeys the merge laws, converges in any delivery order, and has the semantics of its paper. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { brokenMergeLaw, canonicalJson } from '../../../sim/index.ts';
 import {
   gCounter,
@@ -105,8 +105,8 @@ describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ 
     return { replicas, all };
   }
 
-  test('merge is commutative, associative and idempotent', () => {
-    fc.assert(
+  test('merge is commutative, associative and idempotent', async () => {
+    await fc.assert(
       fc.property(steps(drafts), fc.nat(), fc.nat(), (script, i, j) => {
         const { all } = played(script);
         const a = all.at(-1);
@@ -118,8 +118,8 @@ describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ 
     );
   });
 
-  test("every state includes the replica's previous state", () => {
-    fc.assert(
+  test("every state includes the replica's previous state", async () => {
+    await fc.assert(
       fc.property(steps(drafts), (script) => {
         const replicas = Array.from({ length: REPLICAS }, () => type.empty());
         for (const step of script) {
@@ -137,8 +137,8 @@ describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ 
     );
   });
 
-  test('replicas converge whatever the order and number of merges', () => {
-    fc.assert(
+  test('replicas converge whatever the order and number of merges', async () => {
+    await fc.assert(
       fc.property(steps(drafts), fc.array(fc.nat(), { maxLength: 12 }), (script, order) => {
         const { all, replicas } = played(script);
         const last = replicas.reduce((a, b) => type.merge(a, b), type.empty());
@@ -152,8 +152,8 @@ describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ 
     );
   });
 
-  test('does not modify its arguments', () => {
-    fc.assert(
+  test('does not modify its arguments', async () => {
+    await fc.assert(
       fc.property(steps(drafts), (script) => {
         const { replicas } = played(script);
         const before = replicas.map(canonicalJson);
@@ -208,10 +208,10 @@ describe('semantics of each type', () => {
     expect(state).toEqual({ entries: {}, seen: { a: 100 } });
   });
 
-  test('the OR-set agrees with a reference implementation that keeps tombstones', () => {
+  test('the OR-set agrees with a reference implementation that keeps tombstones', async () => {
     const set = orSet<string>();
     const script = steps(fc.record({ f: fc.constantFrom('add' as const, 'remove' as const), value: word }));
-    fc.assert(
+    await fc.assert(
       fc.property(script, (given) => {
         // The reference implementation keeps every addition and every removal.
         const plain = Array.from({ length: REPLICAS }, () => ({
@@ -282,10 +282,10 @@ describe('semantics of each type', () => {
     expect(() => text.apply(text.empty(), { f: 'delete', at: 0 }, at('a'))).toThrow(/rga\.delete\.at: got 0/);
   });
 
-  test("insertions follow the paper's rule: after their left neighbour, skipping later identifiers", () => {
+  test("insertions follow the paper's rule: after their left neighbour, skipping later identifiers", async () => {
     // Roh et al., 2011, §4.2: the remote insertion scans from the left neighbour past elements whose identifier is later.
     const text = rga<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ replica: fc.nat(2), place: fc.nat(30), from: fc.nat(2), merge: fc.boolean() }), {
           maxLength: 25,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canaryAnalysis, canaryUpdate } from '../../../models/index.ts';
 import { RandomStream } from '../../../sim/random/stream.ts';
 
@@ -39,9 +39,9 @@ describe('[A13c] the instance counts of two versions match Argo Rollouts', () =>
     expect(next(4, 0, 1, 0, of(1), of(4))).toEqual([1, 3]);
   });
 
-  test('reach the goal from any state, within the surge and availability limits', () => {
+  test('reach the goal from any state, within the surge and availability limits', async () => {
     const part = fc.nat(4);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 30 }), fc.nat(100), part, part, (replicas, weight, surge, missing) => {
         const update = canaryUpdate({ replicas, surge, unavailable: missing });
         const wanted = update.wanted(weight);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crash, ms, run, s } from '../../../sim/index.ts';
 import designs from '../../../scenarios/traffic-split.ts';
 
@@ -23,8 +23,8 @@ function trial(design: (typeof designs)[number] | undefined, faults: readonly Pa
   return { status: first?.status, tried: operations.filter(({ output }) => output === 'next').length };
 }
 
-test('[A13f] a user who gets the new version keeps it across any crashes @slow', () => {
-  fc.assert(
+test('[A13f] a user who gets the new version keeps it across any crashes @slow', async () => {
+  await fc.assert(
     fc.property(crashes, (faults) => {
       expect(trial(pinned, faults).status).toBe('held');
     }),

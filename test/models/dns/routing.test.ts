@@ -1,6 +1,6 @@
 /** [A2a] Tests which record each routing policy returns. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RandomStream, type NodeRef } from '../../../sim/index.ts';
 import {
   failoverRouting,
@@ -31,10 +31,10 @@ test('weights 1 and 255 return the first record once in 256', () => {
   expect(Math.abs(first - 1_000)).toBeLessThan(4 * Math.sqrt(1_000));
 });
 
-test('a record with weight 0 is returned if there is no other', () => {
+test('a record with weight 0 is returned if there is no other', async () => {
   const none = at('a', { weight: 0 });
   expect(chosen(weightedRouting(), [none])).toEqual(['a']);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), (seed) => expect(chosen(weightedRouting(), [none, at('b')], '', seed)).toEqual(['b'])),
   );
 });

@@ -3,7 +3,7 @@
  * durability.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError, crash, ms, partition, run, s, type Fault, type Flow } from '../../../sim/index.ts';
 import {
   mergeCarts,
@@ -42,8 +42,8 @@ const nodeLossWriteQuorum1 = designOf(nodeLossDesigns, 'node-loss-write-quorum-1
 describe('preference lists', () => {
   const names = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,6}$/), { minLength: 1, maxLength: 12 });
 
-  test('list each member once despite virtual nodes, and spread the first N over all zones', () => {
-    fc.assert(
+  test('list each member once despite virtual nodes, and spread the first N over all zones', async () => {
+    await fc.assert(
       fc.property(names, fc.integer({ min: 1, max: 5 }), fc.string(), (members, zones, key) => {
         const zoneOf = (member: string): string => `zone ${member.length % zones}`;
         const list = preferenceList(hashRing({ members, virtualNodes: 8 }), key, zoneOf);
@@ -87,9 +87,9 @@ describe('Merkle trees', () => {
     expect(treeDifference(tree(), tree())).toEqual({ leaves: [], compared: 1 });
   });
 
-  test('find exactly the leaves of the keys that differ', () => {
+  test('find exactly the leaves of the keys that differ', async () => {
     const table = fc.dictionary(fc.stringMatching(/^[a-z]{1,2}$/), fc.constantFrom('1', '2'), { maxKeys: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(table, table, fc.integer({ min: 1, max: 12 }), (a, b, depth) => {
         const { leaves } = treeDifference(merkleTree(Object.entries(a), depth), merkleTree(Object.entries(b), depth));
         const keys = Object.keys({ ...a, ...b }).filter((key) => a[key] !== b[key]);
@@ -111,8 +111,8 @@ describe('membership histories', () => {
       ),
     );
 
-  test('converge in any order of reconciliation', () => {
-    fc.assert(
+  test('converge in any order of reconciliation', async () => {
+    await fc.assert(
       fc.property(histories, histories, histories, (a, b, c) => {
         expect(reconcileMembers(a, b)).toEqual(reconcileMembers(b, a));
         expect(reconcileMembers(reconcileMembers(a, b), c)).toEqual(reconcileMembers(a, reconcileMembers(b, c)));

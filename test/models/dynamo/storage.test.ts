@@ -1,6 +1,6 @@
 /** Tests of a node's write path (commit log, memtable, SSTables) and its crash recovery. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   bitRot,
   CallError,
@@ -186,13 +186,13 @@ describe('the write path of a node', () => {
 
   test.each(['nothing', 'prefix', 'subset', 'torn'] as const)(
     'keeps every acknowledged put through crashes during flushes and compactions; a crash keeps %s @slow',
-    (crashKeeps) => {
+    async (crashKeeps) => {
       const crashes = fc.array(fc.integer({ min: 100_000, max: 700_000 }), { minLength: 1, maxLength: 4 });
       const sizes = fc.record({
         memoryRecords: fc.integer({ min: 1, max: 5 }),
         compactionFanIn: fc.integer({ min: 2, max: 3 }),
       });
-      fc.assert(
+      await fc.assert(
         fc.property(
           crashes,
           sizes,
@@ -215,9 +215,9 @@ describe('the write path of a node', () => {
     expect(story.counts['memory tables flushed']).toBeGreaterThan(3);
   });
 
-  test('does not treat data as durable after a failed fsync @slow', () => {
+  test('does not treat data as durable after a failed fsync @slow', async () => {
     const options = { memoryRecords: 2, compactionFanIn: 2, tableRead: '4ms' } as const;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 20_000, max: 400_000 }), fc.integer({ min: 500, max: 4_000 }), (at, length) => {
         const faults = [
           fsyncFail({ node: 'n1', at: at as Micros, for: length as Micros }),

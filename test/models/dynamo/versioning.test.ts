@@ -3,7 +3,7 @@
  * clocks.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { brokenMergeLaw } from '../../../sim/index.ts';
 import {
   compareClocks,
@@ -166,12 +166,12 @@ function play(
 }
 
 describe.each(policies.map((policy) => ({ name: policy.name, policy })))('$name', ({ policy }) => {
-  test('merge is commutative, associative and idempotent', () => {
+  test('merge is commutative, associative and idempotent', async () => {
     const laws = {
       merge: (a: unknown, b: unknown) => policy.merge(a, b),
       textOf: (cell: unknown) => policy.textOf(cell),
     };
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const { cells } = play(policy, sequence);
         expect(brokenMergeLaw(laws, cells[0], cells[1], cells[2])).toBeUndefined();
@@ -179,8 +179,8 @@ describe.each(policies.map((policy) => ({ name: policy.name, policy })))('$name'
     );
   });
 
-  test('compare agrees with merge, and textOf distinguishes cells', () => {
-    fc.assert(
+  test('compare agrees with merge, and textOf distinguishes cells', async () => {
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const [a, b] = play(policy, sequence).cells;
         const both = policy.textOf(policy.merge(a, b));
@@ -191,8 +191,8 @@ describe.each(policies.map((policy) => ({ name: policy.name, policy })))('$name'
     );
   });
 
-  test('a write replaces the versions in its context and comes after the previous cell', () => {
-    fc.assert(
+  test('a write replaces the versions in its context and comes after the previous cell', async () => {
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const [cell] = play(policy, sequence).cells;
         const written = policy.write(cell, 'new', policy.read(cell).context, { actor: 'w', at: 1_000 });
@@ -209,9 +209,9 @@ describe('concurrent updates', () => {
   const unseen = ({ history }: Played, all: readonly string[]): string[] =>
     all.filter((value) => !all.some((other) => history.get(other)?.has(value) === true)).toSorted();
 
-  test('are all kept by dotted version vectors, even through one coordinator', () => {
+  test('are all kept by dotted version vectors, even through one coordinator', async () => {
     const policy = dottedVersionVectors() as Versioning;
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const played = play(policy, sequence);
         const merged = played.cells.reduce((a, b) => policy.merge(a, b));
@@ -220,9 +220,9 @@ describe('concurrent updates', () => {
     );
   });
 
-  test('are all kept by vector clocks when each writer is a separate actor', () => {
+  test('are all kept by vector clocks when each writer is a separate actor', async () => {
     const policy = vectorClocks({ limit: Infinity }) as Versioning;
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (sequence) => {
         const played = play(policy, sequence, (replica, n) => `r${replica}.${n}`);
         const merged = played.cells.reduce((a, b) => policy.merge(a, b));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   btree,
   type BtreeOptions,
@@ -83,27 +83,30 @@ test.each([
   [3, 4],
   [4, 5],
   [5, 3],
-])('the tree invariants hold after every change and recovery, %d rows per leaf, fan-out %d', (leafRows, fanOut) => {
-  const engine = btree({ leafRows, fanOut, poolPages: 10, checkpointAfter: 7 });
-  fc.assert(
-    fc.property(CHANGES, (changes) => {
-      let host = driven(engine);
-      for (const [i, { key, value, rests }] of changes.entries()) {
-        engine.write(host, [[key, value]]);
-        expect(walked(host, { leafRows, fanOut }).wrong).toEqual([]);
-        if (rests) rest(host);
-        if (i % 10 !== 9) continue;
-        host.disk.sync();
-        host = driven(
-          engine,
-          host.disk.crashed(() => 'lost'),
-        );
-        expect(walked(host, { leafRows, fanOut }).wrong).toEqual([]);
-      }
-    }),
-    { numRuns: 15 },
-  );
-});
+])(
+  'the tree invariants hold after every change and recovery, %d rows per leaf, fan-out %d',
+  async (leafRows, fanOut) => {
+    const engine = btree({ leafRows, fanOut, poolPages: 10, checkpointAfter: 7 });
+    await fc.assert(
+      fc.property(CHANGES, (changes) => {
+        let host = driven(engine);
+        for (const [i, { key, value, rests }] of changes.entries()) {
+          engine.write(host, [[key, value]]);
+          expect(walked(host, { leafRows, fanOut }).wrong).toEqual([]);
+          if (rests) rest(host);
+          if (i % 10 !== 9) continue;
+          host.disk.sync();
+          host = driven(
+            engine,
+            host.disk.crashed(() => 'lost'),
+          );
+          expect(walked(host, { leafRows, fanOut }).wrong).toEqual([]);
+        }
+      }),
+      { numRuns: 15 },
+    );
+  },
+);
 
 /** A disk that discards the log, which these tests never read. */
 class Forgetful extends CrashingDisk {
@@ -165,9 +168,11 @@ test('[G3a] the height of the tree is within the bounds given by the fan-out', (
   }
 });
 
-test('without torn-page protection a crash can corrupt the tree', () => {
+test('without torn-page protection a crash can corrupt the tree', async () => {
   const engine = btree({ leafRows: 2, fanOut: 3, poolPages: 12, checkpointAfter: 4, protection: 'none' });
-  expect(() => crashLaw(engine as unknown as StorageEngine<EngineState>, 200, false)).toThrow('Property failed');
+  await expect(crashLaw(engine as unknown as StorageEngine<EngineState>, 200, false)).rejects.toThrow(
+    'Property failed',
+  );
 });
 
 test('pages outside the buffer pool are read from disk', () => {

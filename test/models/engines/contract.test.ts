@@ -1,6 +1,6 @@
 /** The contract of every engine, tested against a sorted map. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ScanRange } from '../../../models/index.ts';
 import { crashLaw } from './crash-property.ts';
 import { driven, rest } from './driven-engine.ts';
@@ -39,8 +39,8 @@ const rowsWithin = (
 };
 
 describe.each(ALL_ENGINES)('%s @slow', (_name, engine) => {
-  test('reads match a sorted map, and a snapshot keeps its original contents', () => {
-    fc.assert(
+  test('reads match a sorted map, and a snapshot keeps its original contents', async () => {
+    await fc.assert(
       fc.property(fc.array(ACTION, { maxLength: 80, size: 'max' }), fc.nat(80), (actions, at) => {
         const host = driven(engine);
         const map = new Map<string, unknown>();
@@ -68,7 +68,7 @@ describe.each(ALL_ENGINES)('%s @slow', (_name, engine) => {
     );
   });
 
-  test('after a crash at any write, contains a prefix of the writes that includes all durable ones', () => {
-    crashLaw(engine, 60);
+  test('after a crash at any write, contains a prefix of the writes that includes all durable ones', async () => {
+    await crashLaw(engine, 60);
   });
 });

@@ -2,7 +2,7 @@
  * The crash property of every engine: after a power failure it contains a prefix of the writes, including all durable
  * ones.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EngineState, StorageEngine } from '../../../models/index.ts';
 import { CrashingDisk, type Fate } from './crashing-disk.ts';
 import { live, survivors, type Step } from './driven-engine.ts';
@@ -53,8 +53,8 @@ const fateFrom = (fates: readonly Fate[]): ((place: number) => Fate) => {
  * Cuts the power after each write of the first incarnation in turn, crashes a second incarnation too, and checks a
  * third recovery.
  */
-export function crashLaw(engine: StorageEngine<EngineState>, numRuns: number, shrinks = true): void {
-  fc.assert(
+export async function crashLaw(engine: StorageEngine<EngineState>, numRuns: number, shrinks = true): Promise<void> {
+  await fc.assert(
     fc.property(
       fc.array(STEP, { minLength: 1, maxLength: 30, size: 'max' }),
       FATES,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc32c, LOG_BLOCK_BYTES, logBlocks, logContents } from '../../../models/index.ts';
 
 /** Returns a record with distinctive contents. */
@@ -87,12 +87,12 @@ describe('[G1a] the format of a log', () => {
   });
 });
 
-test('after corruption of any byte, only records that were written are read @slow', () => {
+test('after corruption of any byte, only records that were written are read @slow', async () => {
   const sizes = fc.array(fc.oneof(fc.nat(50), fc.integer({ min: 30_000, max: 70_000 })), {
     minLength: 1,
     maxLength: 6,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.nat(), fc.integer({ min: 1, max: 255 }), (wanted, place, change) => {
       const records = wanted.map((length, i) => record(length, i + 1));
       const file = logBlocks(records);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeSamples, encodeSamples, type Sample } from '../../../models/index.ts';
 
 /** Converts a time of day to seconds. */
@@ -61,8 +61,8 @@ const ANY_DOUBLE = fc.oneof(
 );
 const STEP = fc.oneof(fc.constant(60), fc.integer({ min: 1, max: 5_000 }), fc.integer({ min: 1, max: 2 ** 31 }));
 
-test('encoding and decoding round-trips any doubles', () => {
-  fc.assert(
+test('encoding and decoding round-trips any doubles', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 2 ** 52 }),
       fc.nat(2 ** 14 - 1),

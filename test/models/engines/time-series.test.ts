@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sampleKey, timeSeries, type TimeSeriesOptions, type TimeSeriesState } from '../../../models/index.ts';
 import { driven, rest, type Driven } from './driven-engine.ts';
 
@@ -131,13 +131,13 @@ describe('retention', () => {
   });
 });
 
-test('any doubles at any times survive a crash, in the head and in blocks @slow', () => {
+test('any doubles at any times survive a crash, in the head and in blocks @slow', async () => {
   const samples = fc.uniqueArray(fc.tuple(fc.constantFrom('a', 'b@1', ''), fc.nat(2_000), fc.double()), {
     selector: ([series, time]) => sampleKey(series, time),
     maxLength: 60,
     size: 'max',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(samples, (all) => {
       const host = storeOf({ retention: '10s', outOfOrder: '10s' });
       for (const [series, time, value] of all) {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lsm } from '../../../models/index.ts';
 import { nextUniversalMerge, universalSettings } from '../../../models/engines/universal-compaction.ts';
 import { driven, rest } from './driven-engine.ts';
@@ -42,7 +42,7 @@ test.each([
   expect(nextUniversalMerge(sizes, 4, universalSettings())?.runs).toBe(runs);
 });
 
-test('the number of runs never stays above the compaction trigger', () => {
+test('the number of runs never stays above the compaction trigger', async () => {
   const law = fc.property(
     fc.integer({ min: 1, max: 6 }),
     fc.integer({ min: 2, max: 9 }),
@@ -53,7 +53,7 @@ test('the number of runs never stays above the compaction trigger', () => {
       expect(Math.max(...counts)).toBeLessThanOrEqual(compactionTrigger);
     },
   );
-  fc.assert(law, { seed: 21, numRuns: 20 });
+  await fc.assert(law, { seed: 21, numRuns: 20 });
 });
 
 test.each([

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { run } from '../../../sim/index.ts';
 import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import { estimatedDesign } from '../../../models/index.ts';
@@ -11,8 +11,8 @@ test('the design of an estimate meets its latency check at half the server capac
   expect([statusAt('1001/s'), statusAt('1990/s')]).toEqual(['held', 'violated']);
 });
 
-test('any load and server capacity produce a valid YAML design', () => {
-  fc.assert(
+test('any load and server capacity produce a valid YAML design', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 1e9 }), fc.integer({ min: 1, max: 1e5 }), (writes, server) => {
       expect(designOf(`${writes}/day`, `${server}/s`).problems).toEqual([]);
     }),

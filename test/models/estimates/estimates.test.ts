@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   downtimePerYear,
   estimate,
@@ -30,9 +30,9 @@ describe('availability', () => {
     expect(repaired({ mtbf: 1_000, mttr: 1 })).toBeCloseTo(0.999001, 6);
   });
 
-  test('an extra spare never lowers availability, and an extra required instance never raises it', () => {
+  test('an extra spare never lowers availability, and an extra required instance never raises it', async () => {
     const share = fc.double({ min: 0, max: 1, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(share, fc.integer({ min: 1, max: 30 }), fc.nat(29), (one, count, fewer) => {
         const needed = Math.max(1, count - fewer);
         const here = redundantAvailability({ share: one, count, needed });

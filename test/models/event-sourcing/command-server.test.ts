@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CallError, fixedBackoff, ms, reject, s, type NodeRef } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
@@ -78,11 +78,11 @@ test.each(['decide-again', 'append-again'] as const)('two offices that %s after 
   }
 });
 
-test('a retried command takes effect once, despite crashes @slow', () => {
+test('a retried command takes effect once, despite crashes @slow', async () => {
   const crashes = fc.array(fc.tuple(fc.constantFrom('east', 'west', 'store'), fc.integer({ min: 1, max: 300 })), {
     maxLength: 6,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(crashes, fc.integer({ min: 1, max: 5 }), fc.nat(), (drawn, snapshotEvery, seed) => {
       const decide = (_: Hall, { seats }: Booking) => Array.from({ length: seats }, () => ({ type: 'sold' }));
       const world = theatre(

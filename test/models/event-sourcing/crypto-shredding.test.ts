@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalJson, fixedBackoff, ms, s, type CallError, type NodeRef } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
@@ -17,8 +17,8 @@ import {
 import { drive, runner } from '../../support/bare-world.ts';
 import { storeBench, type Asking, type Store } from './store-bench.ts';
 
-test('sealed data can only be decrypted with its own key and event id', () => {
-  fc.assert(
+test('sealed data can only be decrypted with its own key and event id', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.string(), fc.string(), (value, key, name) => {
       const sealed = seal(value, key, name);
       expect(unseal(sealed, key, name)).toEqual(JSON.parse(JSON.stringify(value)));
@@ -104,9 +104,9 @@ test('after a key is deleted and the view is rebuilt, no node holds the address'
   expect((world.named('book').state as { view: Book }).view.sent).toBe(3);
 });
 
-test('sealed data stays readable across crashes of the key store, until the person is forgotten', () => {
+test('sealed data stays readable across crashes of the key store, until the person is forgotten', async () => {
   const crashes = fc.array(fc.integer({ min: 1, max: 400 }), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(crashes, (instants) => {
       const persons = Array.from({ length: 30 }, (_, n) => `p${n}`);
       const world = postOffice(function* ({ keys, shop, book }, ctx) {

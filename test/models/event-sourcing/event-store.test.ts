@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, ms, s, type CallError } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import type { Appended, EventStoreState, ExpectedVersion } from '../../../models/index.ts';
@@ -147,10 +147,10 @@ describe('the global order', () => {
   });
 });
 
-test('acknowledged appends survive crashes, and the global order respects stream versions @slow', () => {
+test('acknowledged appends survive crashes, and the global order respects stream versions @slow', async () => {
   const crashes = fc.array(fc.integer({ min: 5, max: 900 }), { minLength: 1, maxLength: 5 });
   const numbering = fc.constantFrom('at-insert' as const, 'at-commit' as const);
-  fc.assert(
+  await fc.assert(
     fc.property(crashes, numbering, fc.integer(), (instants, numbered, seed) => {
       const busy = (name: string): Asking =>
         function* (store, ctx, log) {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fixedBackoff, ms, s, us, type NodeRef } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
@@ -127,9 +127,9 @@ const fallOver = (world: World, name: string, instants: readonly number[]): void
 
 const busy = ['tea', 'rum', 'tea', 'jam'].map((thing) => seller(thing, { count: 100, rest: ms(2) }));
 
-test('a view stored together with its position equals the fold of the log, despite crashes @slow', () => {
+test('a view stored together with its position equals the fold of the log, despite crashes @slow', async () => {
   const crashes = fc.array(fc.integer({ min: 5, max: 1_000 }), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       crashes,
       crashes,
@@ -186,9 +186,9 @@ describe('an online rebuild of a view', () => {
       yield* ctx.call(report, 'rebuild', {}, { timeout: ms(50), retry: fixedBackoff({ attempts: 50, base: ms(10) }) });
     };
 
-  test('ends with the revised rules applied to the whole log, despite crashes @slow', () => {
+  test('ends with the revised rules applied to the whole log, despite crashes @slow', async () => {
     const crashes = fc.array(fc.integer({ min: 5, max: 1_000 }), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         crashes,
         fc.integer({ min: 0, max: 600 }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fixedBackoff, ms, s } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
@@ -61,9 +61,9 @@ const parcels = (world: World): string[] =>
   [...(world.named('carrier').state as CourierState).sent.values()].map(({ of }) => of);
 
 describe('a reactor', () => {
-  test('handles each event once and appends its result once, despite crashes', () => {
+  test('handles each event once and appends its result once, despite crashes', async () => {
     const CRASHES = fc.array(fc.integer({ min: ms(1), max: ms(600) }), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(CRASHES, (crashes) => {
         const world = shipping(crashes);
         const every = Array.from({ length: ORDERS }, (_, i) => `order-${i + 1}`).sort();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   boundedAssignment,
   crc16,
@@ -61,8 +61,8 @@ describe('hash functions give the published values', () => {
     expect(keySlot('x{tag}y{other}')).toBe(keySlot('{tag}'));
   });
 
-  test('strings are hashed as UTF-8 @slow', () => {
-    fc.assert(
+  test('strings are hashed as UTF-8 @slow', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const bytes = new TextEncoder().encode(text);
         const reference = bytes.reduce((h, byte) => Math.imul(h ^ byte, 0x01000193), 0x811c9dc5 | 0) >>> 0;
@@ -76,7 +76,7 @@ describe('hash functions give the published values', () => {
     for (const [key, buckets, bucket] of JUMP_HASHES) expect(jumpHash(0, key, buckets)).toBe(bucket);
   });
 
-  test('jump hash agrees with 64-bit integer arithmetic on keys of 64 bits', () => {
+  test('jump hash agrees with 64-bit integer arithmetic on keys of 64 bits', async () => {
     const reference = (key: bigint, buckets: number): number => {
       let b = -1;
       let j = 0;
@@ -88,7 +88,7 @@ describe('hash functions give the published values', () => {
       return b;
     };
     const word = fc.integer({ min: 0, max: 0xffffffff });
-    fc.assert(
+    await fc.assert(
       fc.property(word, word, fc.integer({ min: 1, max: 100_000 }), (high, low, buckets) => {
         expect(jumpHash(high, low, buckets)).toBe(reference((BigInt(high) << 32n) | BigInt(low), buckets));
       }),
@@ -124,8 +124,8 @@ const KINDS: readonly Kind[] = [
 const someMembers = fc.uniqueArray(fc.constantFrom(...NAMES), { minLength: 1, maxLength: 8 });
 
 describe.each(KINDS.map((kind) => [kind.name, kind] as const))('the contract of placements: %s', (name, kind) => {
-  test('the owner is a member, and is the first of n distinct owners', () => {
-    fc.assert(
+  test('the owner is a member, and is the first of n distinct owners', async () => {
+    await fc.assert(
       fc.property(someMembers, fc.string(), fc.integer({ min: 1, max: 10 }), (members, key, n) => {
         const placement = kind.make(members);
         const owners = placement.owners(key, n);
@@ -138,8 +138,8 @@ describe.each(KINDS.map((kind) => [kind.name, kind] as const))('the contract of 
     );
   });
 
-  test('places keys identically for the same members, however they were added', () => {
-    fc.assert(
+  test('places keys identically for the same members, however they were added', async () => {
+    await fc.assert(
       fc.property(
         someMembers,
         fc.constantFrom(...NAMES),
@@ -186,8 +186,8 @@ describe('keys move', () => {
   const consistent = KINDS.filter(({ name }) => name === 'hash-ring' || name === 'rendezvous');
   test.each(consistent.map((kind) => [kind.name, kind] as const))(
     "%s: only from or to the member that leaves or joins, and a leaver's keys go to their next owner",
-    (_name, kind) => {
-      fc.assert(
+    async (_name, kind) => {
+      await fc.assert(
         fc.property(
           someMembers,
           fc.constantFrom(...NAMES),
@@ -289,8 +289,8 @@ describe('the ring', () => {
     }
   });
 
-  test('agrees with a linear scan of all points', () => {
-    fc.assert(
+  test('agrees with a linear scan of all points', async () => {
+    await fc.assert(
       fc.property(someMembers, fc.integer({ min: 1, max: 6 }), fc.string(), (members, virtualNodes, key) => {
         const points = members
           .flatMap((member) =>
@@ -326,8 +326,8 @@ describe('the ring', () => {
 });
 
 describe('bounded loads', () => {
-  test('no member exceeds c times its share, and a very large c gives the plain placement', () => {
-    fc.assert(
+  test('no member exceeds c times its share, and a very large c gives the plain placement', async () => {
+    await fc.assert(
       fc.property(
         someMembers,
         fc.uniqueArray(fc.string(), { minLength: 1, maxLength: 200 }),

@@ -2,7 +2,7 @@
  * Tests of ID generators: bit layouts, limits and published figures, and their behaviour under clock jumps and crashes.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type CallError,
   clockStep,
@@ -107,13 +107,13 @@ describe('a Snowflake id', () => {
     expect(() => snowflakeId({ timestamp: 0, machine: 1_024, sequence: 0 })).toThrow(/snowflake.machine.*1023/);
   });
 
-  test('decodes to its original fields, and sorts in their order', () => {
+  test('decodes to its original fields, and sorts in their order', async () => {
     const fields = fc.record({
       timestamp: fc.integer({ min: 0, max: LIFETIME_MS - 1 }),
       machine: fc.integer({ min: 0, max: 1_023 }),
       sequence: fc.integer({ min: 0, max: 4_095 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fields, fields, (a, b) => {
         expect(snowflakeFields(snowflakeId(a))).toEqual(a);
         const order = a.timestamp - b.timestamp || a.machine - b.machine || a.sequence - b.sequence;
@@ -131,11 +131,11 @@ describe('a Snowflake id', () => {
     expect(stepSnowflake(clock, 7)).toBe('back');
   });
 
-  test('is unique under any clock jumps and restarts', () => {
+  test('is unique under any clock jumps and restarts', async () => {
     const moves = fc.array(fc.oneof(fc.integer({ min: -50, max: 50 }), fc.constant('restart' as const)), {
       maxLength: 200,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(moves, (path) => {
         let now = 1_000;
         let reserved = 0;
@@ -307,8 +307,8 @@ describe('a UUID', () => {
     expect(id.slice(0, 15)).toBe('017f22e2-79b0-7');
   });
 
-  test('of version 7 is greater than the previous one, under any clock jump or counter overflow', () => {
-    fc.assert(
+  test('of version 7 is greater than the previous one, under any clock jump or counter overflow', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: -5, max: 5 }), { maxLength: 50 }), fc.nat(4_095), (moves, counter) => {
         const state = { timestamp: 1_000, counter };
         let now = 1_000;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isolationState, postgres, TransactionTable } from '../../../models/index.ts';
 
 const table = new TransactionTable(postgres());
@@ -10,9 +10,9 @@ function read(rows, page) {
   return outcome.rows.map(([key]) => key);
 }
 
-test('keyset pagination returns the whole list in key order', () => {
+test('keyset pagination returns the whole list in key order', async () => {
   const keys = fc.uniqueArray(fc.string({ maxLength: 3 }).map((end) => `a${end}`));
-  fc.assert(
+  await fc.assert(
     fc.property(keys, fc.integer({ min: 1, max: 5 }), (list, most) => {
       const rows = list.map((key) => [key, 1]);
       const seen = [];

@@ -2,7 +2,7 @@
  * Tests serializable levels against a brute-force oracle that runs the committed transactions in every serial order.
  */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   mysql,
   optimisticValidation,
@@ -60,8 +60,8 @@ test.each([
   optimisticValidation(),
 ])(
   'under $name all transactions end, and those that commit see what they would in some serial order @slow',
-  (level) => {
-    fc.assert(
+  async (level) => {
+    await fc.assert(
       fc.property(schedules, (schedule) => {
         const played = playSchedule(level, ROWS, schedule);
         const ends = Object.entries(played.transactions);

@@ -1,13 +1,13 @@
 /** Validates every rate limiter in front of every kind of backend under faults. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Trace } from '../../../sim/trace/trace.ts';
 import { drive } from '../../support/bare-world.ts';
 import { injectIncident, incidents } from '../../support/incident.ts';
 import { AT_REST, PAIRS, chainOf, expectOneCompletionEach } from './limited-chain.ts';
 
 describe.each(PAIRS)('$name', ({ limiting, backend }) => {
-  test('every operation completes once under crashes, pauses and overload, with and without tracing', () => {
+  test('every operation completes once under crashes, pauses and overload, with and without tracing', async () => {
     const names = ['client', 'limiter', ...backend.parts];
     const property = fc.property(incidents(names.length, 900), fc.string({ minLength: 1 }), (befalling, seed) => {
       const hexes = [undefined, new Trace({})].map((trace) => {
@@ -27,6 +27,6 @@ describe.each(PAIRS)('$name', ({ limiting, backend }) => {
       });
       expect(hexes[1]).toBe(hexes[0]);
     });
-    fc.assert(property, { numRuns: 6 });
+    await fc.assert(property, { numRuns: 6 });
   });
 });

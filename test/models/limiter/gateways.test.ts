@@ -1,6 +1,6 @@
 /** Tests rate limiter headers, grace periods, queues and crashes, and gateways that share counts. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NEVER, constant, defineActor, ms, s, uniform } from '../../../sim/index.ts';
 import type { Actor, Check, Flow, NodeRef, Operation } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
@@ -148,7 +148,7 @@ describe('over the limit', () => {
     expect((world.named('gate').state as LimiterState<unknown>).lines.size).toBe(0);
   });
 
-  test('for any arrivals, a queue forwards requests in order, once each, and ends empty', () => {
+  test('for any arrivals, a queue forwards requests in order, once each, and ends empty', async () => {
     const property = fc.property(
       fc.array(fc.nat(900_000), { minLength: 1, maxLength: 40 }),
       fc.integer({ min: 1, max: 5 }),
@@ -166,7 +166,7 @@ describe('over the limit', () => {
         expect((world.named('gate').state as LimiterState<unknown>).lines.size).toBe(0);
       },
     );
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   });
 
   test('rejects invalid options', () => {
@@ -371,7 +371,7 @@ describe('the rate bound check', () => {
     ).toBe('held');
   });
 
-  test('never reports a limiter that keeps its bound, and reports one that breaks it if responses are instant', () => {
+  test('never reports a limiter that keeps its bound, and reports one that breaks it if responses are instant', async () => {
     const step = fc.record({ gap: fc.nat(60), before: fc.nat(40), after: fc.nat(40) });
     const bounds = [
       {
@@ -384,7 +384,7 @@ describe('the rate bound check', () => {
       },
     ];
     for (const { bound, policy } of bounds) {
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
           const { init, admit } = policy();
           const state = init(0);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NEVER, ms, s } from '../../../sim/index.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
@@ -86,8 +86,8 @@ describe.each(POLICIES.map((policy) => [policy.name, policy] as const))(
   (_name, { make, most }) => {
     const gaps = fc.array(fc.nat(200_000), { minLength: 1, maxLength: 200 });
 
-    test('never exceeds its bound in any interval', () => {
-      fc.assert(
+    test('never exceeds its bound in any interval', async () => {
+      await fc.assert(
         fc.property(gaps, (steps) => {
           const policy = make();
           const state = policy.init(0);
@@ -111,8 +111,8 @@ describe.each(POLICIES.map((policy) => [policy.name, policy] as const))(
       );
     });
 
-    test('a rejected request passes after retryAfter, and not a microsecond earlier', () => {
-      fc.assert(
+    test('a rejected request passes after retryAfter, and not a microsecond earlier', async () => {
+      await fc.assert(
         fc.property(gaps, fc.integer({ min: 1, max: 3 }), (steps, cost) => {
           const policy = make();
           const state = policy.init(0);
@@ -142,8 +142,8 @@ describe.each(POLICIES.map((policy) => [policy.name, policy] as const))(
       expect(policy.admit(state, 0, 1).admitted).toBe(false);
     });
 
-    test('becomes idle exactly after resetAfter, and always within its memory', () => {
-      fc.assert(
+    test('becomes idle exactly after resetAfter, and always within its memory', async () => {
+      await fc.assert(
         fc.property(gaps, fc.integer({ min: 1, max: 3 }), (steps, cost) => {
           const policy = make();
           const state = policy.init(0);
@@ -255,8 +255,8 @@ describe('[R3] bursts at the worst times', () => {
     expect(through(slidingWindowCounter({ limit }), after)).toBe(most);
   });
 
-  test('GCRA and the token bucket admit the same requests', () => {
-    fc.assert(
+  test('GCRA and the token bucket admit the same requests', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(400_000), { maxLength: 100 }),
         fc.integer({ min: 1, max: 9 }),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { burstAndRate, inAnyWindow, requestsWithin } from '../../../models/index.ts';
 import { defineActor, defineScenario, holds, run } from '../../../sim/index.ts';
 
@@ -35,7 +35,7 @@ const REQUEST = fc.record({
 test.each([
   ['a window', inAnyWindow(2, 20), (length) => (length < 20 ? 2 : Infinity)],
   ['a bucket', burstAndRate(1, 2, 30), (length) => 1 + Math.floor(length / 15)],
-])('the check of %s reports the earliest of the fullest intervals that a scan of all finds', (_, bound, most) => {
+])('the check of %s reports the earliest of the fullest intervals that a scan of all finds', async (_, bound, most) => {
   const agree = (requests) => {
     const counted = requests.filter(({ outcome, background }) => outcome === 'ok' && !background);
     const inside = (key, from, to) =>
@@ -58,7 +58,7 @@ test.each([
       most(to - from),
     ]);
   };
-  fc.assert(fc.property(fc.array(REQUEST, { maxLength: 24, size: 'max' }), agree), { numRuns: 60 });
+  await fc.assert(fc.property(fc.array(REQUEST, { maxLength: 24, size: 'max' }), agree), { numRuns: 60 });
 });
 
 test('a selection without any successful request does not hold', () => {

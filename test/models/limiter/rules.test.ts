@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, ms, s } from '../../../sim/index.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
@@ -75,9 +75,9 @@ describe('matching descriptors to rules', () => {
     expect(rules.match(descriptor(text))).toBeUndefined();
   });
 
-  test('a rule without a value counts each value separately, and different descriptors never share a count', () => {
+  test('a rule without a value counts each value separately, and different descriptors never share a count', async () => {
     const entry = fc.record({ key: fc.constantFrom('user'), value: fc.string() });
-    fc.assert(
+    await fc.assert(
       fc.property(entry, entry, (a, b) => {
         const first = rules.match([a])?.count;
         const second = rules.match([b])?.count;
@@ -192,7 +192,7 @@ descriptors:
   ]);
 });
 
-test('any text is either parsed or rejected with the source name that the caller gave', () => {
+test('any text is either parsed or rejected with the source name that the caller gave', async () => {
   const line = fc.constantFrom(
     'domain: a',
     'descriptors:',
@@ -204,7 +204,7 @@ test('any text is either parsed or rejected with the source name that the caller
     '  unit: day',
     '\t',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.string(),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   partitionsOf,
   rangeAssignor,
@@ -64,8 +64,8 @@ describe('[S7] Kafka’s own examples: two consumers, two topics of three partit
 });
 
 describe.each(ASSIGNORS.map((assignor) => ({ name: assignor.name, assignor })))('$name', ({ assignor }) => {
-  test('gives each subscribed partition to exactly one of its subscribers, whatever the order of the members @slow', () => {
-    fc.assert(
+  test('gives each subscribed partition to exactly one of its subscribers, whatever the order of the members @slow', async () => {
+    await fc.assert(
       fc.property(members, counts, (group, topics) => {
         const assignment = assignor.assign(group, topics);
         const wanted = TOPICS.filter((topic) => group.some((one) => one.topics.includes(topic)));
@@ -77,8 +77,8 @@ describe.each(ASSIGNORS.map((assignor) => ({ name: assignor.name, assignor })))(
     );
   });
 
-  test('is as balanced as documented when all subscriptions are identical', () => {
-    fc.assert(
+  test('is as balanced as documented when all subscriptions are identical', async () => {
+    await fc.assert(
       fc.property(names, counts, (who, topics) => {
         const shares = loads(assignor.assign(everywhere(who), topics));
         const most = assignor === rangeAssignor ? Object.values(topics).filter((n) => n % who.length > 0).length : 1;
@@ -89,8 +89,8 @@ describe.each(ASSIGNORS.map((assignor) => ({ name: assignor.name, assignor })))(
 });
 
 describe('sticky', () => {
-  test('moves no partitions of the remaining members when a member leaves', () => {
-    fc.assert(
+  test('moves no partitions of the remaining members when a member leaves', async () => {
+    await fc.assert(
       fc.property(names, counts, (who, topics) => {
         const before = stickyAssignor.assign(everywhere(who), topics);
         const rest = who.slice(1);
@@ -100,8 +100,8 @@ describe('sticky', () => {
     );
   });
 
-  test('moves no more than the new member’s share when a member joins', () => {
-    fc.assert(
+  test('moves no more than the new member’s share when a member joins', async () => {
+    await fc.assert(
       fc.property(names, counts, (who, topics) => {
         const before = stickyAssignor.assign(everywhere(who), topics);
         const now = stickyAssignor.assign(after(before, [...who, 'z']), topics);

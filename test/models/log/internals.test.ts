@@ -1,6 +1,6 @@
 /** Unit tests for the parts of the replicated log that need no world: epochs, files, sequences and elections. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DiskView } from '../../../sim/index.ts';
 import type { LogRecord, PartitionMetadata } from '../../../models/index.ts';
 import { reelected, withInSync, withoutEligible } from '../../../models/log/election.ts';
@@ -28,8 +28,8 @@ const risingEpochs = fc
   .map((all) => all.toSorted((a, b) => a - b));
 
 describe('leader epochs', () => {
-  test('an epoch ends where the first later one begins', () => {
-    fc.assert(
+  test('an epoch ends where the first later one begins', async () => {
+    await fc.assert(
       fc.property(risingEpochs, fc.integer({ min: 0, max: 8 }), (epochs, asked) => {
         const upTo = epochs.filter((epoch) => epoch <= asked);
         expect(epochEnd(logOf(epochs), asked)).toEqual({ epoch: upTo.at(-1) ?? 0, endOffset: upTo.length });
@@ -50,8 +50,8 @@ describe('a log on disk', () => {
     { maxLength: 25 },
   );
 
-  test('any unsynced records that survive a crash give a consistent log that includes all synced records', () => {
-    fc.assert(
+  test('any unsynced records that survive a crash give a consistent log that includes all synced records', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const log: LogRecord[] = [];
         const file: LogRecord[] = [];
@@ -79,8 +79,8 @@ describe('a log on disk', () => {
 });
 
 describe('producer sequences', () => {
-  test('are the same when rebuilt from the log, and deduplicate the last five messages', () => {
-    fc.assert(
+  test('are the same when rebuilt from the log, and deduplicate the last five messages', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom('x' as const, 'y' as const), { maxLength: 30 }), (writers) => {
         const sent = { x: 0, y: 0 };
         const kept = {};

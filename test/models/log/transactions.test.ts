@@ -1,6 +1,6 @@
 /** Transactions across partitions: either all messages of a transaction are visible, or none. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CallError, constant, defineActor, ms, s, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
 import {
   committedMessages,
@@ -341,12 +341,12 @@ describe('processors', () => {
   });
 });
 
-test("a replica's incremental transaction state matches the whole log", () => {
+test("a replica's incremental transaction state matches the whole log", async () => {
   const step = fc.record({
     id: fc.constantFrom('a', 'b', 'c'),
     does: fc.constantFrom('write', 'write', 'commit', 'abort'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), fc.nat(40), (steps, replicated) => {
       const replica = emptyReplica('t-0');
       const epochs: Record<string, number> = { a: 1, b: 1, c: 1 };

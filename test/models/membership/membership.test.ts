@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ConfigError,
   constant,
@@ -80,9 +80,9 @@ describe('failure detectors', () => {
 
   test.each(detectors.map((detector) => ({ name: detector.name, detector })))(
     '$name: suspicion grows during silence until it reaches the threshold, and a heartbeat resets it',
-    ({ detector }) => {
+    async ({ detector }) => {
       const gaps = fc.array(fc.integer({ min: 1, max: 2_000_000 }), { maxLength: 60 });
-      fc.assert(
+      await fc.assert(
         fc.property(gaps, fc.integer({ min: 1, max: 10_000_000 }), (heard, silence) => {
           const state = detector.watch(0);
           let now = 0;
@@ -143,8 +143,8 @@ describe('opinions', () => {
     incarnation: fc.nat(3),
   });
 
-  test('are totally ordered, so members that receive the same updates converge', () => {
-    fc.assert(
+  test('are totally ordered, so members that receive the same updates converge', async () => {
+    await fc.assert(
       fc.property(fc.array(opinion, { minLength: 1 }), (heard) => {
         const last = (order: readonly Opinion[]): Opinion =>
           order.reduce((now, one) => (overrides(one, now) ? one : now));
@@ -158,8 +158,8 @@ describe('opinions', () => {
 describe('probe order', () => {
   const names = (n: number): string[] => Array.from({ length: n }, (_, i) => `m${i}`);
 
-  test('[G3] each of n members is probed again within 2n − 1 periods, and on average once in n − 1', () => {
-    fc.assert(
+  test('[G3] each of n members is probed again within 2n − 1 periods, and on average once in n − 1', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 12 }), fc.nat(), (n, seed) => {
         const random = new RandomStream(`${seed}`, 'probes');
         const probes: ProbeOrder = { order: random.shuffle(names(n - 1)), next: 0 };
@@ -174,8 +174,8 @@ describe('probe order', () => {
     );
   });
 
-  test('added members are probed, removed members are not, and no other member is skipped or probed twice', () => {
-    fc.assert(
+  test('added members are probed, removed members are not, and no other member is skipped or probed twice', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.nat(5)), { maxLength: 30 }), fc.nat(), (steps, seed) => {
         const random = new RandomStream(`${seed}`, 'probes');
         const probes: ProbeOrder = { order: ['a', 'b', 'c'], next: 0 };

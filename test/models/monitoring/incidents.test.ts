@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RandomStream, type Operation } from '../../../sim/index.ts';
 import { alertMetrics } from '../../../models/monitoring/incidents.ts';
 
@@ -47,21 +47,24 @@ test.each([
   [2, 1],
   [2, 0.3],
   [200, 0.08],
-])('an outage at %d requests per second with an error rate of %d is one incident despite its lulls', (rate, share) => {
-  fc.assert(
-    fc.property(fc.nat(), (seed) => {
-      const random = new RandomStream(String(seed), 'requests');
-      const operations = Array.from({ length: 500 * rate }, () => {
-        const second = random.next() * 500;
-        const isBad = second >= 100 && second < 400 && random.next() < share;
-        return { invokedAt: second * SECOND, outcome: isBad ? 'info' : 'ok' };
-      });
-      const figures = alertMetrics(['a'], 0.05, { ...end(operations, [160, 430]), now: 500 * SECOND });
-      expect(figures['incidents unnoticed']).toBe(0);
-      // Detection counts from the first failed request, which comes within seconds at these rates.
-      expect(figures['seconds to detect']).toBeGreaterThan(45);
-      expect(figures['seconds to clear']).toBeLessThan(45);
-    }),
-    { numRuns: 10 },
-  );
-});
+])(
+  'an outage at %d requests per second with an error rate of %d is one incident despite its lulls',
+  async (rate, share) => {
+    await fc.assert(
+      fc.property(fc.nat(), (seed) => {
+        const random = new RandomStream(String(seed), 'requests');
+        const operations = Array.from({ length: 500 * rate }, () => {
+          const second = random.next() * 500;
+          const isBad = second >= 100 && second < 400 && random.next() < share;
+          return { invokedAt: second * SECOND, outcome: isBad ? 'info' : 'ok' };
+        });
+        const figures = alertMetrics(['a'], 0.05, { ...end(operations, [160, 430]), now: 500 * SECOND });
+        expect(figures['incidents unnoticed']).toBe(0);
+        // Detection counts from the first failed request, which comes within seconds at these rates.
+        expect(figures['seconds to detect']).toBeGreaterThan(45);
+        expect(figures['seconds to clear']).toBeLessThan(45);
+      }),
+      { numRuns: 10 },
+    );
+  },
+);

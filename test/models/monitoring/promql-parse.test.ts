@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError } from '../../../sim/index.ts';
 import { AGGREGATORS, kindOf, type Expression, type Grouping } from '../../../models/monitoring/promql/expression.ts';
 import { matcherOf, matches } from '../../../models/monitoring/promql/matches.ts';
@@ -86,13 +86,13 @@ const { vector } = fc.letrec<{ vector: Expression; scalar: Expression }>((tie) =
 }));
 
 describe('an expression', () => {
-  test('survives a round trip through formatting and parsing', () => {
-    fc.assert(fc.property(vector, (expression) => expect(read(written(expression))).toEqual(expression)));
+  test('survives a round trip through formatting and parsing', async () => {
+    await fc.assert(fc.property(vector, (expression) => expect(read(written(expression))).toEqual(expression)));
   });
 
-  test('of arbitrary characters is either parsed or rejected with its position', () => {
+  test('of arbitrary characters is either parsed or rejected with its position', async () => {
     const pieces = fc.constantFrom('sum', 'by', '(', ')', '{', '}', '[5m]', 'a', '"b"', '=', '=~', '+', '-', '1', ',', 'rate', ' ', '"', '\\', '^', 'and', 'bool', 'on', '[', '#', '\n'); // prettier-ignore
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces, { maxLength: 12 }), (parts) => {
         try {
           read(parts.join(''));

@@ -1,6 +1,6 @@
 /** Tests of multi-primary replication: conflict policies, propagation, crashes and clients. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   canonicalJson,
   constant,
@@ -277,10 +277,10 @@ describe('under any faults that heal', () => {
     ['mesh', lwwValues()],
   ] as const)(
     '%s: replicas that received the same edits have the same state, and all converge @slow',
-    (topology, policy) => {
+    async (topology, policy) => {
       const { play } = group({ policy, options: { topology }, edits: 15 });
       const shape = { nodes: NAMES, clients: ['c1', 'c2', 'c3'], before: s(5) };
-      fc.assert(
+      await fc.assert(
         fc.property(faultsFor(shape), fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
           const { result, states } = play(faults, seed);
           // A failed disk stops edits but not replication. A crash loop or a frozen clock may leave work unfinished at

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, crash, defineActor, defineScenario, exponential, holds, ms, run, s } from '../../../sim/index.ts';
 import {
   outboxService,
@@ -87,14 +87,14 @@ function orders(reads, faults, relays = ['relay']) {
 
 test.each(['table', 'log'])(
   'a relay that reads the %s publishes every event, in order for each aggregate @slow',
-  (reads) => {
+  async (reads) => {
     const crashes = fc.array(
       fc.record({ node: fc.constantFrom('relay', 'shop', 'store'), at: fc.integer({ min: 500, max: 3500 }) }),
       {
         maxLength: 4,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(crashes, (drawn) => {
         const states = orders(
           reads,

@@ -3,7 +3,7 @@
  * random fault schedules.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   bitRot,
   constant,
@@ -81,8 +81,8 @@ function counting<S, P>(
 }
 
 describe('numbers', () => {
-  test('a new ballot is the proposer’s lowest one above the highest seen', () => {
-    fc.assert(
+  test('a new ballot is the proposer’s lowest one above the highest seen', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -1, max: 10_000 }), fc.integer({ min: 1, max: 9 }), fc.nat(8), (seen, n, k) => {
         const index = k % n;
         const ballot = ballotAbove(seen, index, n);
@@ -93,9 +93,9 @@ describe('numbers', () => {
     );
   });
 
-  test('quorum sizes are accepted if and only if the quorums of the two phases intersect', () => {
+  test('quorum sizes are accepted if and only if the quorums of the two phases intersect', async () => {
     const size = fc.integer({ min: 1, max: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(size, size, size, (n, prepareQuorum, acceptQuorum) => {
         const meet = prepareQuorum <= n && acceptQuorum <= n && prepareQuorum + acceptQuorum > n;
         const made = (): unknown => quorumSizes(n, { prepareQuorum, acceptQuorum }, 'paxos');
@@ -359,11 +359,11 @@ describe('one decree', () => {
     expect(first({})).toBeLessThan(ms(500));
   });
 
-  test('under random faults, all responses carry the same proposed value', () => {
+  test('under random faults, all responses carry the same proposed value', async () => {
     const scenario = decided({ size: 5, proposers: 3 });
     const { draw, profiles } = nemesisOf(scenario);
     let answers = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...profiles), fc.nat(1_000), (profile, k) => {
         const result = run(scenario, { seed: `d${k}`, faults: draw(profile, 'decree', k) });
         expect(broken(result)).toEqual([]);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crash, defineScenario, holds, run, s } from '../../../sim/index.ts';
 import { requestMix, client, floorsInOrder, liftDispatch, openLoop } from '../../../models/index.ts';
 
@@ -20,9 +20,9 @@ function way(order, start, calls) {
   return passed;
 }
 
-test('look reverses once, so it travels at most one round trip', () => {
+test('look reverses once, so it travels at most one round trip', async () => {
   const start = fc.record({ floor: fc.nat(FLOORS - 1), isGoingUp: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(start, fc.uniqueArray(fc.nat(FLOORS - 1), { minLength: 1 }), (from, calls) => {
       const low = Math.min(from.floor, ...calls);
       const high = Math.max(from.floor, ...calls);

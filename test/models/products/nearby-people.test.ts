@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PAIRS } from '../../../models/index.ts';
 import { nearbyPeople } from '../../../models/products/nearby-people.ts';
 
-test('the grid index finds the same users as a comparison of all pairs', () => {
+test('the grid index finds the same users as a comparison of all pairs', async () => {
   const coordinate = fc.integer({ min: -20, max: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(coordinate, coordinate), { maxLength: 15 }),
       fc.integer({ min: 1, max: 15 }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { queuedMessages, workQueue } from '../../../models/index.ts';
 import { clockStep, constant, diskFull, fsyncFail, ms } from '../../../sim/index.ts';
 import { rejectedField, repeat, Rig } from '../rig.ts';
@@ -42,7 +42,7 @@ const STEP = fc.oneof(
   weighted(1, 'restart', fc.constant(0)),
 );
 
-test('a broker responds like the reference queue to any sequence of requests, waits and restarts', () => {
+test('a broker responds like the reference queue to any sequence of requests, waits and restarts', async () => {
   const agree = (options, steps) => {
     const { rig, queue, contents } = broker(options);
     const model = new ReferenceQueue(options);
@@ -74,9 +74,8 @@ test('a broker responds like the reference queue to any sequence of requests, wa
       ]);
     }
   };
-  fc.assert(fc.property(OPTIONS, fc.array(STEP, { maxLength: 90, size: 'max' }), agree), {
+  await fc.assert(fc.property(OPTIONS, fc.array(STEP, { maxLength: 90, size: 'max' }), agree), {
     numRuns: 80,
-    includeErrorInReport: true,
   });
 });
 

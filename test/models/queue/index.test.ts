@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { resetIndex, waitingMessage } from '../../../models/queue/queue-index.ts';
 import { enqueue, mostPreferred } from '../../../models/queue/queue-state.ts';
 
@@ -12,7 +12,7 @@ const STEP = fc.oneof(
   fc.record({ ends: fc.nat(3), isRequeued: fc.boolean() }),
 );
 
-test('the index finds the same messages as a scan of the queue', () => {
+test('the index finds the same messages as a scan of the queue', async () => {
   const agree = (steps) => {
     const index = resetIndex({});
     const ready = [];
@@ -34,7 +34,7 @@ test('the index finds the same messages as a scan of the queue', () => {
       return waitingMessage(ready, sequence) === ready.find((one) => one.sequence === sequence);
     });
   };
-  fc.assert(fc.property(fc.array(fc.noBias(STEP), { maxLength: 60, size: 'max' }), agree), { numRuns: 200 });
+  await fc.assert(fc.property(fc.array(fc.noBias(STEP), { maxLength: 60, size: 'max' }), agree), { numRuns: 200 });
 });
 
 test('the first preferred key wins, except in a group', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   constant,
   crash,
@@ -33,8 +33,8 @@ import { drive, newWorld } from '../../support/bare-world.ts';
 import { withBroker } from './with-broker.ts';
 
 describe('work queue', () => {
-  test('delivers by priority, then by arrival', () => {
-    fc.assert(
+  test('delivers by priority, then by arrival', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 3 }), { minLength: 1, maxLength: 20 }), (priorities) => {
         const got: string[] = [];
         withBroker({}, function* (ask) {
@@ -164,10 +164,10 @@ describe('work queue', () => {
     expect(answers).toEqual(['group-priority', 'ok', 'ok']);
   });
 
-  test('delivers a group in FIFO order, one at a time, under any acknowledgements and timeouts', () => {
+  test('delivers a group in FIFO order, one at a time, under any acknowledgements and timeouts', async () => {
     const steps = fc.array(fc.constantFrom('receive', 'acknowledge', 'wait'), { minLength: 5, maxLength: 40 });
     const groups = fc.array(fc.constantFrom('g', 'h', ''), { minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(groups, steps, (of, moves) => {
         const held = new Map<string, Delivered>();
         const done = new Map<string, number[]>();
@@ -361,9 +361,9 @@ describe('a queue with producers and consumers', () => {
 
   test.each(['always', 'group'] as const)(
     'fsync %s: no schedule of crashes, pauses and partitions loses a message @slow',
-    (fsync) => {
+    async (fsync) => {
       const scenario = queueScenario({ fsync });
-      fc.assert(
+      await fc.assert(
         fc.property(schedules, fc.string({ minLength: 1, maxLength: 8 }), (faults, seed) => {
           expect(verdict(scenario, { seed, faults })).toMatchObject({ status: 'held' });
         }),
@@ -372,13 +372,13 @@ describe('a queue with producers and consumers', () => {
     },
   );
 
-  test('at most once: no schedule causes duplicate processing, and without faults every message is processed @slow', () => {
+  test('at most once: no schedule causes duplicate processing, and without faults every message is processed @slow', async () => {
     const scenario = queueScenario({ delivery: 'at-most-once' });
     const processed = (options: Parameters<typeof run>[1]): readonly unknown[] =>
       run(scenario, options).operations.flatMap(({ f, outcome, input }) =>
         f === 'process' && outcome !== 'fail' ? [input] : [],
       );
-    fc.assert(
+    await fc.assert(
       fc.property(schedules, fc.string({ minLength: 1, maxLength: 8 }), (faults, seed) => {
         const ids = processed({ seed, faults });
         expect(new Set(ids).size).toBe(ids.length);

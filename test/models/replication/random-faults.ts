@@ -2,7 +2,7 @@
  * Generates fault schedules that a correct design must tolerate, for a group of nodes and its clients. All faults heal
  * by `before`.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   clockDrift,
   clockFreeze,

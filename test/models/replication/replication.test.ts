@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   clockFreeze,
   ConfigError,
@@ -92,28 +92,31 @@ const shape = (size: number) => ({
 });
 
 describe('under any faults that heal', () => {
-  test.each([3, 5])('fenced failover among %i nodes loses nothing, stays linearizable, and recovers @slow', (size) => {
-    const scenario = guarded(around(primary({}, size), { cas: 0.3 }, 10), size);
-    fc.assert(
-      fc.property(faultsFor(shape(size)), fc.string({ minLength: 1, maxLength: 8 }), (faults, seed) => {
-        const result = run(scenario, { seed, faults });
-        // A node stops permanently when its disk fails. Without a majority, no progress can be expected.
-        const stopped = new Set(faults.flatMap((fault) => (fault.kind === 'fsync-fail' ? [fault.node] : []))).size;
-        const late = result.operations.filter(({ outcome, completedAt }) => outcome === 'ok' && completedAt > s(8));
-        if (stopped * 2 < size) {
-          expect(violations(result)).toEqual([]);
-          expect(late.length).toBeGreaterThan(0);
-        }
-        const refuted = result.verdicts.filter(({ status, kind }) => status === 'violated' && kind !== 'sometimes');
-        expect(refuted).toEqual([]);
-      }),
-      { numRuns: 8 },
-    );
-  });
+  test.each([3, 5])(
+    'fenced failover among %i nodes loses nothing, stays linearizable, and recovers @slow',
+    async (size) => {
+      const scenario = guarded(around(primary({}, size), { cas: 0.3 }, 10), size);
+      await fc.assert(
+        fc.property(faultsFor(shape(size)), fc.string({ minLength: 1, maxLength: 8 }), (faults, seed) => {
+          const result = run(scenario, { seed, faults });
+          // A node stops permanently when its disk fails. Without a majority, no progress can be expected.
+          const stopped = new Set(faults.flatMap((fault) => (fault.kind === 'fsync-fail' ? [fault.node] : []))).size;
+          const late = result.operations.filter(({ outcome, completedAt }) => outcome === 'ok' && completedAt > s(8));
+          if (stopped * 2 < size) {
+            expect(violations(result)).toEqual([]);
+            expect(late.length).toBeGreaterThan(0);
+          }
+          const refuted = result.verdicts.filter(({ status, kind }) => status === 'violated' && kind !== 'sometimes');
+          expect(refuted).toEqual([]);
+        }),
+        { numRuns: 8 },
+      );
+    },
+  );
 
-  test('majorities with write-back stay linearizable', () => {
+  test('majorities with write-back stay linearizable', async () => {
     const scenario = around(quorum(), {}, 8);
-    fc.assert(
+    await fc.assert(
       fc.property(faultsFor(shape(3)), fc.string({ minLength: 1, maxLength: 8 }), (faults, seed) => {
         const linear = run(scenario, { seed, faults }).verdicts.find(({ check }) => check === 'linearizable register');
         expect(linear).toMatchObject({ status: 'held' });

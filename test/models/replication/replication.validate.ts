@@ -3,7 +3,7 @@
  * It also runs long searches for violations.
  */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   constant,
   crash,
@@ -143,7 +143,7 @@ describe('long searches', () => {
     before: s(6),
   });
 
-  test('no fault schedule makes fenced failover or write-back violate linearizability', () => {
+  test('no fault schedule makes fenced failover or write-back violate linearizability', async () => {
     const fenced = (world: WorldBuilder): PlacedStore => {
       const nodes = world.refs<ReplicaProtocol>('n', 5);
       for (const node of nodes) world.node(node, { actor: primaryReplica({ nodes }) });
@@ -155,7 +155,7 @@ describe('long searches', () => {
       return { nodes: replicas as readonly NodeRef[], store: quorumStore({ replicas }) };
     };
     for (const scenario of [around(fenced, { cas: 0.3 }, 9), around(written, {}, 9)]) {
-      fc.assert(
+      await fc.assert(
         fc.property(faultsFor(shape(5)), fc.string({ minLength: 1, maxLength: 8 }), (faults, seed) => {
           expect(violations(run(scenario, { seed, faults })).filter((line) => !line.startsWith('a write'))).toEqual([]);
         }),

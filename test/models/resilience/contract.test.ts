@@ -1,6 +1,6 @@
 /** Tests the contract of every policy, alone and in combination. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fullJitter, ms, s, uniform } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
 import { World } from '../../../sim/world/world.ts';
@@ -89,13 +89,13 @@ describe.each(Object.entries(POLICIES))('%s', (_name, policies) => {
   };
   const us = (n: number): number => n;
 
-  test('every request ends once, nothing leaks, and tracing changes nothing, under crashes, pauses and slow nodes', () => {
+  test('every request ends once, nothing leaks, and tracing changes nothing, under crashes, pauses and slow nodes', async () => {
     const incident = fc.record({
       node: fc.constantFrom('s1', 's2', 'proxy'),
       what: fc.constantFrom('crash', 'pause', 'slow'),
       at: fc.integer({ min: 20, max: 250 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(incident, { maxLength: 3 }), fc.string({ minLength: 1 }), (incidents, seed) => {
         const hexes = [undefined, new Trace({})].map((trace) => {
           const world = service(seed, trace);

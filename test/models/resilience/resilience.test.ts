@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, defineActor, fixedBackoff, ms, reject, s, type Flow } from '../../../sim/index.ts';
 import type { CallError } from '../../../sim/world/call-error.ts';
 import { World } from '../../../sim/world/world.ts';
@@ -260,9 +260,9 @@ describe('a circuit breaker', () => {
     expect(words(lines)).toEqual(['answer 0@0', 'answer 1@0', 'answer 2@0', 'answer 3@0', 'breaker-open']);
   });
 
-  test('the sliding counts match a brute-force calculation', () => {
+  test('the sliding counts match a brute-force calculation', async () => {
     const calls = fc.array(fc.record({ gap: fc.nat(3_000), ok: fc.boolean() }), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         calls,
         fc.constantFrom('count' as const, 'time' as const),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, exponential, ms, NEVER, s, type Flow } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
 import type { CallError } from '../../../sim/world/call-error.ts';
@@ -70,8 +70,8 @@ describe.each(table)('%s', (_name, make) => {
     pick: fc.nat(),
   });
 
-  test('returns every request that entered exactly once, and none that has left', () => {
-    fc.assert(
+  test('returns every request that entered exactly once, and none that has left', async () => {
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const discipline = make();
         const state = discipline.init();
@@ -106,12 +106,12 @@ describe.each(table)('%s', (_name, make) => {
     );
   });
 
-  test('in a server, every request ends once and tracing changes nothing, under crashes, pauses and slow nodes @slow', () => {
+  test('in a server, every request ends once and tracing changes nothing, under crashes, pauses and slow nodes @slow', async () => {
     const incident = fc.record({
       what: fc.constantFrom<Incident['what']>('crash', 'pause', 'slow'),
       at: fc.integer({ min: 20, max: 300 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(incident, { maxLength: 2 }),
         fc.string({ minLength: 1 }),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dateShards, rangeSharding, shardMap, shardOf } from '../../../models/index.ts';
 
 const DAY = 86_400_000_000;
@@ -28,8 +28,8 @@ test('buckets spread a day over the servers', () => {
   expect(most).toBeLessThan(1_100);
 });
 
-test("every key has one of its day's prefixes and is in one of that day's shards", () => {
-  fc.assert(
+test("every key has one of its day's prefixes and is in one of that day's shards", async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.nat(4), fc.nat(DAY - 1), fc.integer({ min: 1, max: 9 }), (id, day, within, buckets) => {
       const { shards, keyOf, beginningsOf } = dateShards({ days: 5, owners, buckets });
       const sharding = rangeSharding();

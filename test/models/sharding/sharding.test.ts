@@ -1,6 +1,6 @@
 /** Tests of sharding: every scheme gives each key one owner, and no write is lost when shards move. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type CallError, ConfigError, ms, s, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
 import {
   directorySharding,
@@ -94,7 +94,10 @@ const SCHEMES: readonly Scheme[] = [
   ),
 ];
 
-const ownersOf = ({ sharding, shards, keys }: Scheme, check: (key: string, owners: readonly string[]) => void): void =>
+const ownersOf = (
+  { sharding, shards, keys }: Scheme,
+  check: (key: string, owners: readonly string[]) => void,
+): Promise<void> =>
   fc.assert(
     fc.property(keys, (key) =>
       check(
@@ -108,17 +111,17 @@ describe.each(SCHEMES)('$name sharding', (own) => {
   const { sharding, shards, at, keys } = own;
   const map = shardMap(sharding, shards);
 
-  test('gives every key exactly one owner', () => {
-    ownersOf(own, (key, owners) => {
+  test('gives every key exactly one owner', async () => {
+    await ownersOf(own, (key, owners) => {
       expect(owners).toHaveLength(1);
       expect(shardOf(sharding, map, key).owner).toBe(owners[0]);
     });
   });
 
-  test('moves the keys of one shard and no other, in the next epoch', () => {
+  test('moves the keys of one shard and no other, in the next epoch', async () => {
     const next = moveShard(map, 'p1', 's9');
     expect(next.epoch).toBe(2);
-    fc.assert(
+    await fc.assert(
       fc.property(keys, (key) => {
         const before = shardOf(sharding, map, key);
         const after = shardOf(sharding, next, key);
@@ -127,9 +130,9 @@ describe.each(SCHEMES)('$name sharding', (own) => {
     );
   });
 
-  test('splits a shard into two with the same keys and owner', () => {
+  test('splits a shard into two with the same keys and owner', async () => {
     const next = splitShard(sharding, map, { id: 'p1', at, into: 'p0' });
-    fc.assert(
+    await fc.assert(
       fc.property(keys, (key) => {
         const before = shardOf(sharding, map, key);
         const after = shardOf(sharding, next, key);
@@ -138,7 +141,7 @@ describe.each(SCHEMES)('$name sharding', (own) => {
         expect(next.shards.filter(({ covers }) => sharding.holds(covers, key))).toHaveLength(1);
       }),
     );
-    const met = fc.sample(keys, { seed: 1, numRuns: 1000 }).map((key) => shardOf(sharding, next, key).id);
+    const met = (await fc.sample(keys, { seed: 1, numRuns: 1000 })).map((key) => shardOf(sharding, next, key).id);
     expect(met).toContain('p0');
     expect(met).toContain('p1');
   });
@@ -420,10 +423,10 @@ test('a split counter sums its sub-keys across several owners', () => {
   expect(() => spreadKeys({ store, hot: [], ways: 1 })).toThrow('spreadKeys.ways');
 });
 
-test('a vertically partitioned record can be split and joined again', () => {
+test('a vertically partitioned record can be split and joined again', async () => {
   const partition = verticalPartition({ profile: ['name', 'email'], photo: ['image'], secret: ['hash', 'salt'] });
   const columns = ['name', 'email', 'image', 'hash', 'salt'];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(columns), fc.integer(), (own, value) => {
       const row = Object.fromEntries(own.map((column) => [column, value]));
       const parts = partition.divide(row);

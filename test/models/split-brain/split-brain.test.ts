@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import clusterSplitDesigns from '../../../scenarios/cluster-split.ts';
 import {
   autoDown,
@@ -51,8 +51,8 @@ describe('a split brain resolver', () => {
     return fc.tuple(fc.constant(n), fc.shuffledSubarray(names(n), { minLength: n, maxLength: n }), some, some);
   });
 
-  test.each(SAFE)('%s never lets two disjoint sides survive', (_name, make) => {
-    fc.assert(
+  test.each(SAFE)('%s never lets two disjoint sides survive', async (_name, make) => {
+    await fc.assert(
       fc.property(sides, ([n, view, a, b]) => {
         const rule = make(n);
         const inOrder = (side: readonly string[]) => view.filter((name) => side.includes(name));
@@ -106,9 +106,9 @@ describe('a split brain resolver', () => {
 });
 
 describe('the mutually reachable set', () => {
-  test('is fully connected, and excludes the members with the most broken links', () => {
+  test('is fully connected, and excludes the members with the most broken links', async () => {
     const all = names(6);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(5), fc.nat(5)), { maxLength: 8 }), (cuts) => {
         const hears = (name: string): string[] =>
           all.filter((other) => !cuts.some(([from, to]) => `n${from + 1}` === other && `n${to + 1}` === name));
@@ -313,14 +313,17 @@ describe('partitions that change during a view change @slow', () => {
       });
     });
 
-  test.each(rules)('%s: at most one side is active and nothing is lost under any sequence of partitions', (rule) => {
-    fc.assert(
-      fc.property(cuts, fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
-        expect(unsafe(run(clusterSplitResolver, { seed, params: { rule }, faults }))).toEqual([]);
-      }),
-      { numRuns: 6 },
-    );
-  });
+  test.each(rules)(
+    '%s: at most one side is active and nothing is lost under any sequence of partitions',
+    async (rule) => {
+      await fc.assert(
+        fc.property(cuts, fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
+          expect(unsafe(run(clusterSplitResolver, { seed, params: { rule }, faults }))).toEqual([]);
+        }),
+        { numRuns: 6 },
+      );
+    },
+  );
 });
 
 interface Add {
@@ -383,7 +386,7 @@ function united(reconcile: NonNullable<MemberOptions['reconcile']>, adds: readon
 const KEYS = ['a', 'b'];
 
 describe('sides that reunite', () => {
-  test('keep the larger side’s sets, the most recently changed set per key, or the union @slow', () => {
+  test('keep the larger side’s sets, the most recently changed set per key, or the union @slow', async () => {
     const adds = fc.array(
       fc.record({
         side: fc.constantFrom<Add['side']>('two', 'three'),
@@ -393,7 +396,7 @@ describe('sides that reunite', () => {
       { maxLength: 12 },
     );
     const told = { discard: new Set<string>(), latest: new Set<string>(), merge: new Set<string>() };
-    fc.assert(
+    await fc.assert(
       fc.property(adds, (chosen) => {
         // The two sides never add at the same time.
         const all = chosen.map(({ side, key, slot }): Add => ({

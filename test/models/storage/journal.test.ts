@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Journal } from '../../../models/storage/journal.ts';
 
 const journal = new Journal(
@@ -14,7 +14,7 @@ const diskWith = (records) => ({
   truncate: (_file, length) => records.splice(length),
 });
 
-test('a journal recovers the records before the first lost one, and continues from there', () => {
+test('a journal recovers the records before the first lost one, and continues from there', async () => {
   const law = fc.property(fc.array(fc.boolean()), (survives) => {
     const steps = survives.map((_, step) => step);
     const before = diskWith([]);
@@ -24,5 +24,5 @@ test('a journal recovers the records before the first lost one, and continues fr
     const prefix = steps.slice(0, [...survives, false].indexOf(false));
     expect(journal.recover(disk, { disk }).steps).toEqual([...prefix, 'next']);
   });
-  fc.assert(law, { seed: 21 });
+  await fc.assert(law, { seed: 21 });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, ms, s, us, type Flow, type NodeRef } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
@@ -101,8 +101,8 @@ describe('durability', () => {
     return result;
   };
 
-  test('with fsync always, no crash loses an acknowledged write, also during log compaction', () => {
-    fc.assert(
+  test('with fsync always, no crash loses an acknowledged write, also during log compaction', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1_000, max: 100_000 }),
         fc.string({ minLength: 1 }),

@@ -1,6 +1,6 @@
 /** SSTables and Bloom filters. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError } from '../../../sim/index.ts';
 import {
   optimalHashCount,
@@ -18,8 +18,8 @@ const rows = fc.dictionary(key, fc.option(fc.nat(9)), { maxKeys: 12 });
 const tableOf = (row: Record<string, number | null>, serial = 1) => sortedTable(serial, Object.entries(row));
 
 describe('a Bloom filter', () => {
-  test('has no false negatives', () => {
-    fc.assert(
+  test('has no false negatives', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string()), fc.integer({ min: 1, max: 20 }), (keys, bitsPerKey) => {
         const filter = bloomFilter(keys, { bitsPerKey });
         expect(keys.every((one) => mayContain(filter, one))).toBe(true);
@@ -46,16 +46,16 @@ describe('a Bloom filter', () => {
 });
 
 describe('an SSTable', () => {
-  test('contains exactly the rows that it was built from', () => {
-    fc.assert(
+  test('contains exactly the rows that it was built from', async () => {
+    await fc.assert(
       fc.property(rows, key, (row, asked) => {
         expect(valueIn(tableOf(row), asked)).toBe(Object.hasOwn(row, asked) ? row[asked] : undefined);
       }),
     );
   });
 
-  test('shadows older tables, and merging them gives the same result', () => {
-    fc.assert(
+  test('shadows older tables, and merging them gives the same result', async () => {
+    await fc.assert(
       fc.property(fc.array(rows, { maxLength: 5 }), key, (all, asked) => {
         const tables = all.map((row, i) => tableOf(row, i));
         const newest = all.find((row) => Object.hasOwn(row, asked))?.[asked];
@@ -97,8 +97,8 @@ describe('size-tiered compaction', () => {
     expect(runToMerge(sizes, fanIn)).toEqual(run);
   });
 
-  test('bounds the number of tables by the number of tiers', () => {
-    fc.assert(
+  test('bounds the number of tables by the number of tiers', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 6 }), fc.integer({ min: 1, max: 400 }), (fanIn, flushes) => {
         let sizes: number[] = [];
         for (let i = 0; i < flushes; i++) {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { eventPattern, matchPattern, emptyPatternState, addToPattern } from '../../../models/index.ts';
 
 const event = (id, time, value, key = 'ann') => ({ id: `${id}`, key, time, value });
@@ -26,7 +26,7 @@ const rising = eventPattern({
   within: 20,
 });
 
-test('the matches equal the batch reference over all on-time events, in any arrival order', () => {
+test('the matches equal the batch reference over all on-time events, in any arrival order', async () => {
   const steps = fc.array(
     fc.oneof(
       { weight: 4, arbitrary: fc.record({ key: fc.constantFrom('a', 'b'), time: fc.nat(60), value: fc.nat(9) }) },
@@ -34,7 +34,7 @@ test('the matches equal the batch reference over all on-time events, in any arri
     ),
     { maxLength: 50 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(smallThenLarge, rising), steps, (pattern, given) => {
       const state = emptyPatternState();
       const inTime = [];

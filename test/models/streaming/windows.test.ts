@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   advanceWatermark,
   emptyWindows,
@@ -50,8 +50,8 @@ const steps = fc.array(
   { maxLength: 60 },
 );
 
-test('each window’s final result aggregates all events that were not too late, in any arrival order', () => {
-  fc.assert(
+test('each window’s final result aggregates all events that were not too late, in any arrival order', async () => {
+  await fc.assert(
     fc.property(rules, steps, (rule, given) => {
       const state = emptyWindows();
       const { rows, read } = reader();
@@ -73,8 +73,8 @@ test('each window’s final result aggregates all events that were not too late,
   );
 });
 
-test('a window only drops an event once the watermark has passed it by the allowed lateness', () => {
-  fc.assert(
+test('a window only drops an event once the watermark has passed it by the allowed lateness', async () => {
+  await fc.assert(
     fc.property(rules, fc.nat(60), fc.nat(60), (rule, watermark, time) => {
       const state = emptyWindows();
       advanceWatermark(rule, state, watermark);

@@ -1,6 +1,6 @@
 /** Atomic commit and sagas: their message costs, their guarantees and their behaviour when nodes are down. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type CallError,
   constant,
@@ -334,8 +334,8 @@ describe('under any crashes', () => {
     ['two-phase commit', twoPhaseCommitForcedLog, nodes],
     ['three-phase commit', blockedCommitThreePhase, nodes],
     ['sagas', sagaOrchestrationDurableLog, ['orders', 'payments', 'vouchers', 'stock', 'shipping']],
-  ] as const)('%s keeps its guarantee @slow', (_name, scenario, names) => {
-    fc.assert(
+  ] as const)('%s keeps its guarantee @slow', async (_name, scenario, names) => {
+    await fc.assert(
       fc.property(crashesOf(names), fc.nat(), (plans, seed) => {
         const faults = plans.map(({ node, at, for: length }) => crash({ node, at: ms(at), for: ms(length) }));
         expect(failuresOf(run(scenario, { seed: `${seed}`, faults }))).toEqual([]);

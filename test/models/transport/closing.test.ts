@@ -1,6 +1,6 @@
 /** Tests of flow control and of closing a connection. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { constant, defineActor, ms, s, World, type Context, type NodeRef } from '../../../sim/internal.ts';
 import {
   StreamHost,
@@ -73,8 +73,8 @@ function talk(a: Omit<TalkerOptions, 'to'>, b: Omit<TalkerOptions, 'to'>, loss =
 const upTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i);
 
 describe('the closing handshake', () => {
-  test('closes a connection without a reset once both ends have finished, under any message loss', () => {
-    fc.assert(
+  test('closes a connection without a reset once both ends have finished, under any message loss', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(),
         fc.double({ min: 0, max: 0.3, noNaN: true }),
@@ -113,8 +113,8 @@ test('moves a connection in TIME-WAIT out of the active streams', () => {
 describe('a slow receiver', () => {
   const slow = { says: 0, reads: ms(200), stream: { receiveBuffer: 4 } } as const;
 
-  test('never exceeds its receive buffer and loses nothing', () => {
-    fc.assert(
+  test('never exceeds its receive buffer and loses nothing', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.double({ min: 0, max: 0.2, noNaN: true }), (seed, loss) => {
         const { world, state } = talk({ says: 40 }, slow, loss, String(seed));
         drive(world, s(120));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ConfigError,
   constant,
@@ -36,9 +36,9 @@ const longer = (world: World, at: number): void =>
   new Injector(world, schedule([linkDelay({ at, extra: '140ms' })])).arm();
 
 describe('a stream', () => {
-  test('delivers everything once and in order under loss, duplication and reordering @slow', () => {
+  test('delivers everything once and in order under loss, duplication and reordering @slow', async () => {
     const share = fc.double({ min: 0, max: 0.3, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), share, share, share, fc.integer({ min: 1, max: 80 }), fc.constantFrom(1, 2), (...drawn) => {
         const [seed, loss, duplicate, reorder, messages, ackEvery] = drawn;
         const world = new World({ seed: `${seed}` });

@@ -1,6 +1,6 @@
 /** The property that no verdict depends on the names in an application. */
 import { expect } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NAMES, search, searchRenamed } from './applications.ts';
 
 /** Words from which a reader would guess a meaning. */
@@ -30,5 +30,5 @@ export async function expectSameVerdicts(setup, options) {
   const property = fc.asyncProperty(newNames, async (names) => {
     expect(verdictsOf(await searchRenamed(setup, replacing(NAMES, names)), replacing(names, NAMES))).toEqual(expected);
   });
-  await fc.assert(property, { ...options, endOnFailure: true, includeErrorInReport: true });
+  await fc.assert(property, { ...options, endOnFailure: true });
 }

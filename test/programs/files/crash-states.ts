@@ -3,7 +3,7 @@
  * synced. The oracle tries all subsets.
  */
 import { expect } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { simulate } from '../simulate.ts';
 
 const file = fc.constantFrom('a', 'b', 'd/a');

@@ -2,7 +2,7 @@
 import { constants, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { simulate } from '../simulate.ts';
 import { makeFolder } from '../../support/folders.ts';
 import { perform } from './perform.mjs';

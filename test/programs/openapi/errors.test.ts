@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Keys } from '../../../programs/clients/openapi/keys.ts';
 import { ApiKnowledge } from '../../../programs/clients/openapi/knowledge.ts';
 import { readApi } from '../../../programs/clients/openapi/read.ts';
@@ -256,10 +256,10 @@ test('the rejected fields are spelled as in the request, and are the suspects if
   expect(rejectedFields('Bad Request', sent())).toEqual([]);
 });
 
-test('a damaged response of any format is read without an exception @slow', () => {
+test('a damaged response of any format is read without an exception @slow', async () => {
   const bodies = Object.values(CASES).flatMap((cases) => cases.map(([body]) => JSON.stringify(body)));
   const junk = fc.constantFrom(null, 7, '', '(', [], [[]], {}, { toString: 1 }, [{ toString: 1 }]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...bodies), fc.nat(8), junk, (body, place, replacement) => {
       let at = 0;
       const damaged = JSON.parse(body, (_, value) => (at++ === place ? replacement : value));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeRequest } from '../../../programs/clients/openapi/encode.ts';
 import { ApiKnowledge } from '../../../programs/clients/openapi/knowledge.ts';
 import { readApi } from '../../../programs/clients/openapi/read.ts';
@@ -232,7 +232,7 @@ describe('schemas', () => {
     expect(expectValid(takes(ref('Payment')), schemas)[0].data).toEqual({ kind: 'Card', digits: 1 });
   });
 
-  test('random satisfiable schemas give valid requests in every place @slow', () => {
+  test('random satisfiable schemas give valid requests in every place @slow', async () => {
     const size = fc.integer({ min: 1, max: 30 });
     const scalar = fc.oneof(
       fc.constantFrom(colour, { type: 'boolean' }, { ...colour, not: { const: 'red' } }),
@@ -256,7 +256,7 @@ describe('schemas', () => {
       { in: 'header', explode: true },
       { in: 'cookie', explode: false },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(style, flat, flat, flat, (place, schema, x, y) => {
         const body = object({ x, y: list({ anyOf: [object({ y }), x] }) });
         expectValid({ parameters: [{ name: 'p', required: true, schema, ...place }], ...takes(body) });

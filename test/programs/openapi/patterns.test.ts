@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { matches } from '../../../programs/clients/openapi/patterns.ts';
 import { generateScalar } from '../../../programs/clients/openapi/values.ts';
 import { RandomStream } from '../../../sim/index.ts';
@@ -7,7 +7,7 @@ import { RandomStream } from '../../../sim/index.ts';
 const generate = (schema) =>
   generateScalar('field', schema, { random: new RandomStream('1', 'load'), serial: 0, date: 0, alternative: 0 });
 
-test("the matcher agrees with the host's engine @slow", () => {
+test("the matcher agrees with the host's engine @slow", async () => {
   const { pattern } = fc.letrec((tie) => ({
     atom: fc.oneof(
       { maxDepth: 3 },
@@ -25,7 +25,7 @@ test("the matcher agrees with the host's engine @slow", () => {
       .map((alternatives) => alternatives.map((elements) => elements.join('')).join('|')),
   }));
   const text = fc.string({ unit: fc.constantFrom('a', 'b', ' '), maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(pattern, text, (inner, one) => {
       for (const source of [inner, `^(?:${inner})$`]) expect(matches(source, one)).toBe(new RegExp(source).test(one));
     }),

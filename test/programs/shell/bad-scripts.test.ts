@@ -1,6 +1,6 @@
 /** No text makes the evaluator hang or throw, and it reports each limit that it reaches. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { invocationOf } from '../../../programs/node/project/command.ts';
 import { currentHostFiles } from '../../../programs/node/project/file-view.ts';
 import { CommandError } from '../../../programs/node/project/launchers.ts';
@@ -34,7 +34,7 @@ const damaged = fc.tuple(fc.nat(), fc.nat(), fc.nat(6), token).map(([seed, at, l
   return script.slice(0, start) + added + script.slice(start + length);
 });
 
-test('any text is a program or an error about the command @slow', () => {
+test('any text is a program or an error about the command @slow', async () => {
   const files = currentHostFiles();
   const property = fc.property(fc.oneof(garbage, damaged), (text) => {
     expect(evaluated(text).work).toBeLessThan(1_000_000);
@@ -45,16 +45,16 @@ test('any text is a program or an error about the command @slow', () => {
       expect(error.message).not.toContain('undefined');
     }
   });
-  fc.assert(property, { seed: 1, numRuns });
+  await fc.assert(property, { seed: 1, numRuns });
 }, 600_000);
 
-test('quoted words are read back unchanged', () => {
+test('quoted words are read back unchanged', async () => {
   const word = fc.array(token).map((parts) => parts.join('').replaceAll('\0', ''));
   const property = fc.property(fc.array(word), (words) => {
     expect(wordsOf(lineOf(words))).toEqual(words);
     expect(evaluated(lineOf(['node', ...words])).launches[0].words).toEqual(['node', ...words]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

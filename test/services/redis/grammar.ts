@@ -1,5 +1,5 @@
 /** Generates Redis commands over a few keys, so that types collide. Their replies depend on neither time nor chance. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** `a|b` is a choice, `[…]` is optional, `{…}` occurs one to three times, and `<name>` is one of these values. */
 const VALUES = {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { History } from '../../../../sim/history/history.ts';
 import { ms } from '../../../../sim/index.ts';
 import { drive, sequentialHistory, verdictsOf, workloadOf } from './drive.ts';
@@ -27,13 +27,13 @@ describe.each(CORRECT)('a correct server for %s (%#)', (name, server, options) =
     expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
   });
 
-  test('violates nothing when requests are lost, fail or have an unknown outcome @slow', () => {
+  test('violates nothing when requests are lost, fail or have an unknown outcome @slow', async () => {
     const property = fc.property(fc.nat(), fc.constantFrom(0.02, 0.1, 0.5), (seed, trouble) => {
       const { violations, operations } = drive(name, server, { ...options, seed, trouble });
       expect(violations).toEqual([]);
       expect(() => JSON.stringify(operations)).not.toThrow();
     });
-    fc.assert(property, { numRuns: 6 });
+    await fc.assert(property, { numRuns: 6 });
   });
 
   test('decides nothing without operations, or if no request gets a reply', () => {
@@ -84,7 +84,7 @@ test.each([
   }
 });
 
-test('a final read of a counter may be exactly the subset sums of the indefinite adds', () => {
+test('a final read of a counter may be exactly the subset sums of the indefinite adds', async () => {
   const workload = workloadOf('pn-counter');
   const add = fc.tuple(fc.integer({ min: -5, max: 4 }), fc.constantFrom('ok', 'info', 'info', 'fail'));
   const property = fc.property(fc.array(add, { maxLength: 10 }), (adds) => {
@@ -100,10 +100,10 @@ test('a final read of a counter may be exactly the subset sums of the indefinite
       expect(status).toBe(sums.includes(value) ? 'held' : 'violated');
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test('stable latencies equal those of the definition, applied to each value and each read', () => {
+test('stable latencies equal those of the definition, applied to each value and each read', async () => {
   const property = fc.property(fc.nat(), (seed) => {
     const { workload, operations } = drive('broadcast', setServer('messages'), { seed, trouble: 0.1, count: 150 });
     const reads = operations.filter(({ f, outcome }) => f !== 'broadcast' && outcome === 'ok');
@@ -126,7 +126,7 @@ test('stable latencies equal those of the definition, applied to each value and 
       'stable latency max': latencies.at(-1),
     });
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 describe('a set', () => {

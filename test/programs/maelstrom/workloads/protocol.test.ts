@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatJson, identityOf, integerOf, parseJson, toPlain } from '../../../../programs/maelstrom/protocol/json.ts';
 import { formatMessage, parseMessage } from '../../../../programs/maelstrom/protocol/message.ts';
 import { canonicalJson } from '../../../../sim/index.ts';
@@ -21,8 +21,8 @@ const { json } = fc.letrec((tie) => ({
   ),
 }));
 
-test('every value survives formatting and parsing @slow', () => {
-  fc.assert(
+test('every value survives formatting and parsing @slow', async () => {
+  await fc.assert(
     fc.property(json, (value) => {
       expect(parseJson(formatJson(value))).toEqual(value);
       expect(() => JSON.stringify(toPlain(value))).not.toThrow();
@@ -31,7 +31,7 @@ test('every value survives formatting and parsing @slow', () => {
   );
 });
 
-test('the exact parser agrees with JSON.parse, with any spacing and on damaged text', () => {
+test('the exact parser agrees with JSON.parse, with any spacing and on damaged text', async () => {
   const rounded = (value) => JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? Number(x) : x));
   const attempt = (parse, source) => {
     try {
@@ -40,7 +40,7 @@ test('the exact parser agrees with JSON.parse, with any spacing and on damaged t
       return error.name;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(json, fc.constantFrom('', ' ', '\t\r'), fc.nat(), fc.nat(1), (value, gap, at, cut) => {
       const whole = JSON.stringify([JSON.parse(formatJson(value)), 2 ** 60], undefined, gap);
       const source = whole.slice(0, at % whole.length) + whole.slice((at % whole.length) + cut);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SERVICES } from '../../../../programs/maelstrom/services/index.ts';
 import { History } from '../../../../sim/history/history.ts';
 import { checkLinearizable, checkSequential, RandomStream, register } from '../../../../sim/index.ts';
@@ -34,13 +34,13 @@ test.each([
   ['lin-kv', 'held', 'held'],
   ['seq-kv', 'violated', 'held'],
   ['lww-kv', 'violated', 'violated'],
-])('%s: linearizability is %s and sequential consistency is %s', (name, linearizable, sequential) => {
+])('%s: linearizability is %s and sequential consistency is %s', async (name, linearizable, sequential) => {
   const property = fc.property(fc.nat(), (seed) => {
     const operations = historyOf(name, seed);
     expect(checkLinearizable(register(), operations).status).toBe(linearizable);
     expect(checkSequential(operations).status).toBe(sequential);
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 describe.each(['lin-kv', 'seq-kv'])('%s, used by one node', (name) => {
