@@ -67,7 +67,17 @@ const BENCH = [
 const PRELOAD = 'bench/workloads/report-usage.ts';
 
 /** The packages that stay external. The commands that need them load them from the user's installation. */
-const INSTALLED = ['esbuild', 'tinypool', 'fast-check', '@sinonjs/fake-timers', 'expect', 'bullmq', 'ioredis', 'pg'];
+const INSTALLED = [
+  'acorn',
+  'esbuild',
+  'tinypool',
+  'fast-check',
+  '@sinonjs/fake-timers',
+  'expect',
+  'bullmq',
+  'ioredis',
+  'pg',
+];
 
 /** Returns the subpaths that package.json lists by name, and one for each model topic. */
 function subpaths() {

@@ -22,6 +22,8 @@ interface CountedFile {
   readonly text: string;
   /** The counters, by the place of their statements. Several bundles can have the same file. */
   readonly counters: Map<string, Counter>;
+  /** For each bundle, the counter of the function that loads the file on demand, or null if it loads with the bundle. */
+  readonly loaders: Map<number, number | null>;
   regions?: SourceRegions;
 }
 
@@ -50,6 +52,7 @@ export class LineCounter {
   /** By absolute path. A file that cannot be counted is null. */
   private readonly files = new Map<string, CountedFile | null>();
   private readonly hasRun: boolean[] = [];
+  private bundles = 0;
   private current: readonly FileCoverage[] | undefined;
   private readonly folder: string;
   private readonly bundler: () => typeof Esbuild;
@@ -69,6 +72,7 @@ export class LineCounter {
 
   /** Adds counters to a bundle of esbuild, whose sources start at `folder`. No line moves. */
   instrument(code: string, map: SourceMap, folder: string): { code: string; map: SourceMap } {
+    const bundle = this.bundles++;
     const mapped = new MappedCode(code, map);
     const names = new Set(map.sources.map((source) => decodeURIComponent(source)));
     const comments = [...code.matchAll(FILE_COMMENT)].filter(([, name]) => names.has(name as string));
@@ -78,12 +82,20 @@ export class LineCounter {
       const path = resolve(folder, name);
       if (!CODE.test(name) || isInPackages(path)) continue;
       this.withFile(path, (file) => {
-        for (const region of regionsOf(code.slice(start, comments[i + 1]?.index))) {
-          const token = mapped.firstOf({ start: start + region.first.start, end: start + region.first.end });
-          if (token === undefined) continue;
-          const { open, close } = insertionsFor(region, this.counterAt(file, token).number, start);
+        const add = (region: Region, number: number): void => {
+          const { open, close } = insertionsFor(region, number, start);
           opening.push(open);
           if (close !== undefined) closing.push(close);
+        };
+        if (!file.loaders.has(bundle)) file.loaders.set(bundle, null);
+        for (const region of regionsOf(code.slice(start, comments[i + 1]?.index))) {
+          const token = mapped.firstOf({ start: start + region.first.start, end: start + region.first.end });
+          // esbuild names a file's loader after the file.
+          if (region.name === name) {
+            const number = this.newCounter();
+            file.loaders.set(bundle, number);
+            add(region, number);
+          } else if (token !== undefined) add(region, this.counterAt(file, token).number);
         }
       });
     }
@@ -101,7 +113,11 @@ export class LineCounter {
   /** Counting is only advice, so a file that cannot be read or parsed is left out. */
   private withFile<T>(path: string, work: (file: CountedFile) => T): T | undefined {
     try {
-      const file = valueAt(this.files, path, () => ({ text: readText(path, 'scenario file'), counters: new Map() }));
+      const file = valueAt(this.files, path, () => ({
+        text: readText(path, 'scenario file'),
+        counters: new Map(),
+        loaders: new Map(),
+      }));
       return file === null ? undefined : work(file);
     } catch {
       this.files.set(path, null);
@@ -109,16 +125,23 @@ export class LineCounter {
     }
   }
 
+  private newCounter(): number {
+    return this.hasRun.push(false) - 1;
+  }
+
   private counterAt({ counters }: CountedFile, token: Token): Counter {
     return valueAt(counters, keyOf(token), () => ({
-      number: this.hasRun.push(false) - 1,
+      number: this.newCounter(),
       place: [token.line, token.column],
     }));
   }
 
   private coverageOf(path: string, file: CountedFile): FileCoverage {
     const source = (file.regions ??= new SourceRegions(path, file.text, this.bundler()));
-    const neverRan = outermost(source.regions.filter((region) => this.hasNeverRun(region, file)));
+    const hasLoaded = file.loaders.values().some((number) => number === null || this.hasRun[number]);
+    const neverRan = hasLoaded
+      ? outermost(source.regions.filter((region) => this.hasNeverRun(region, file)))
+      : [source.whole];
     return {
       file: pathFrom(this.folder, path),
       digest: textDigest(file.text),

@@ -11,6 +11,7 @@ export interface Region {
   readonly first: Pick<AnyNode, 'start' | 'end'>;
   /** The place of `first`: in a list of statements, as the only statement of a branch or loop, or as a function's result. */
   readonly place: 'list' | 'branch' | 'result';
+  /** Whether it is a function that waits for a call, unlike the one that builds an enum. */
   readonly isFunction: boolean;
 }
 
@@ -70,7 +71,8 @@ class RegionFinder {
       this.addBody(node.consequent, 'if', within);
       if (node.alternate) this.addBody(node.alternate, 'else', within);
     } else if (node.type === 'CatchClause') this.addList(node.body.body, within, { name: 'catch', header: node });
-    else if (node.type === 'SwitchCase') this.addList(node.consequent, within, { name: 'case', header: node });
+    else if (node.type === 'SwitchCase')
+      this.addList(node.consequent, within, { name: node.test ? 'case' : 'default', header: node });
     else if (node.type === 'TryStatement') {
       this.addList(node.block.body, within);
       if (node.finalizer) this.addBody(node.finalizer, 'finally', within);
@@ -84,8 +86,9 @@ class RegionFinder {
   private addFunction(own: FunctionNode & AnyNode, parent: AnyNode): string {
     const { name, header } = headerOf(own, parent);
     const { start, end } = header;
-    if (own.body.type === 'BlockStatement') this.addList(own.body.body, name, { name, header, isFunction: true });
-    else this.regions.push({ name, start, end, first: own.body, place: 'result', isFunction: true });
+    const isFunction = parent.type !== 'CallExpression' || parent.callee !== own;
+    if (own.body.type === 'BlockStatement') this.addList(own.body.body, name, { name, header, isFunction });
+    else this.regions.push({ name, start, end, first: own.body, place: 'result', isFunction });
     return name;
   }
 
@@ -100,7 +103,7 @@ class RegionFinder {
   private addList(
     body: readonly AnyNode[],
     within: string,
-    whole?: { readonly name: string; readonly header: AnyNode; readonly isFunction?: true },
+    whole?: { readonly name: string; readonly header: AnyNode; readonly isFunction?: boolean },
   ): void {
     const statements = body.filter((one) => !('directive' in one));
     const regions: Region[] = [];

@@ -48,13 +48,18 @@ export class SourceRegions {
     });
   }
 
+  /** The region of a file that has never been loaded. */
+  get whole(): Pick<SourceRegion, 'name' | 'span'> {
+    return { name: 'the whole file', span: [1, 0, (this.lineTokens.at(-1)?.line ?? 0) + 1, 0] };
+  }
+
   /** The number of lines of code. */
   get lines(): number {
     return this.lineTokens.length;
   }
 
   /** Adds the lines that have not run if this region has not. */
-  withLines({ name, span }: SourceRegion): CodeRegion {
+  withLines({ name, span }: Pick<SourceRegion, 'name' | 'span'>): CodeRegion {
     const lines = this.lineTokens.filter(({ line, column }) => contains(span, [line, column])).map(({ line }) => line);
     return { name, from: lines[0] ?? span[0], to: lines.at(-1) ?? span[0], lines: lines.length, span };
   }

@@ -97,6 +97,22 @@ test('each call of a joined line keeps the line of its source', () => {
   expect([lineOf('first'), lineOf('second')]).toEqual([2, 3]);
 });
 
+test('a file that is loaded on demand has not run until then, and an inlined enum has', () => {
+  const { counter, exports } = bundled({
+    'main.ts':
+      "enum Kind {\n  first,\n}\nexport const load = () => [Kind.first, require('./late.ts'), require('./old.cjs')];",
+    'late.ts': 'export const a = Math.abs(1);\nexport const b = Math.abs(2);',
+    'old.cjs': "'use strict';\nexports.c = 3;",
+  })();
+  expect(gapsOf(counter)).toEqual([
+    'late.ts:1-2 the whole file 2',
+    'main.ts:4-4 load 0',
+    'old.cjs:2-2 the whole file 1',
+  ]);
+  exports.load();
+  expect(gapsOf(counter)).toEqual([]);
+});
+
 test('a package is not counted', () => {
   const files = {
     'main.ts': "export { f } from 'p';\nexport const g = 1;",
