@@ -358,10 +358,10 @@ describe('merges', () => {
     );
   });
 
-  test.each(wrong)('a merge that is not %s is reported for some states', (law, laws) => {
-    const found = fc
-      .sample(fc.tuple(counts, counts, counts), { numRuns: 2_000, seed: 3 })
-      .map(([a, b, c]) => brokenMergeLaw(laws, a, b, c)?.law);
+  test.each(wrong)('a merge that is not %s is reported for some states', async (law, laws) => {
+    const found = (await fc.sample(fc.tuple(counts, counts, counts), { numRuns: 2_000, seed: 3 })).map(
+      ([a, b, c]) => brokenMergeLaw(laws, a, b, c)?.law,
+    );
     expect(found).toContain(law);
   });
 

@@ -80,19 +80,19 @@ test.each([
   expect(() => planOf(`${WITH_DB}x-orrery:\n  ${setting}`)).toThrow(message);
 });
 
-test('any settings give a plan or a ConfigError @slow', () => {
+test('any settings give a plan or a ConfigError @slow', async () => {
   const key = fc.constantFrom(
     ...'api url steps request command ports environment __proto__ constructor'.split(' '),
     '',
   );
   const leaf = fc.oneof(key, fc.jsonValue({ maxDepth: 0 }));
   const value = fc.anything({ key, values: [leaf], maxDepth: 2, maxKeys: 2 });
-  const accepted = fc
-    .sample(fc.tuple(fc.constantFrom(...Object.keys(SETTINGS.entries)), value), { seed: 1, numRuns: 200 })
-    .map(([name, given]) => {
-      const folder = project({ 'compose.yaml': `${WITH_DB}x-orrery: ${JSON.stringify({ [name]: given })}` });
-      return isAccepted(() => readPlan([join(folder, 'compose.yaml')], folder));
-    });
+  const accepted = (
+    await fc.sample(fc.tuple(fc.constantFrom(...Object.keys(SETTINGS.entries)), value), { seed: 1, numRuns: 200 })
+  ).map(([name, given]) => {
+    const folder = project({ 'compose.yaml': `${WITH_DB}x-orrery: ${JSON.stringify({ [name]: given })}` });
+    return isAccepted(() => readPlan([join(folder, 'compose.yaml')], folder));
+  });
   expect(new Set(accepted)).toEqual(new Set([true, false]));
 });
 

@@ -284,10 +284,17 @@ function designOf(
 }
 
 /** Returns the same designs for the same seed. */
-export const generateDesigns = (count: number, seed: number, options: GeneratorOptions = {}): GeneratedDesign[] =>
-  fc
-    .sample(fc.array(fc.noBias(fc.nat(720_719)), { minLength: CHOICES, maxLength: CHOICES }), { numRuns: count, seed })
-    .map((choices) => designOf(choices, options));
+export function generateDesigns(count: number, seed: number, options: GeneratorOptions = {}): GeneratedDesign[] {
+  const choices = fc.array(fc.noBias(fc.nat(720_719)), { minLength: CHOICES, maxLength: CHOICES });
+  const designs: GeneratedDesign[] = [];
+  // Tests are declared synchronously, and `fc.sample` is asynchronous. A synchronous property still runs at once.
+  void fc.assert(
+    fc.property(choices, (one) => void designs.push(designOf(one, options))),
+    { numRuns: count, seed },
+  );
+  if (designs.length !== count) throw new Error(`fast-check has generated ${designs.length} of ${count} designs`);
+  return designs;
+}
 
 export function textOf({ components, faults, checks }: GeneratedDesign, seconds = SECONDS): string {
   const design = { question: 'Do users get what they were told?', duration: `${seconds}s`, components, faults, checks };

@@ -13,10 +13,10 @@ import { testOpenNetworks } from './open-networks.ts';
 describe('generated designs @slow', () => testGeneratedDesigns(4));
 testOpenNetworks(6);
 
-test('the generator produces every component type', () => {
-  const types = fc
-    .sample(subsystems('a'), 300)
-    .flatMap(({ components }) => Object.values(components).map(({ type }) => type));
+test('the generator produces every component type', async () => {
+  const types = (await fc.sample(subsystems('a'), 300)).flatMap(({ components }) =>
+    Object.values(components).map(({ type }) => type),
+  );
   expect([...new Set(types)].sort()).toEqual(COMPONENT_TYPES.map(({ name }) => name).sort());
 });
 
