@@ -72,7 +72,12 @@ function compile(folder: string, module: string, moduleResolution: string): stri
     allowImportingTsExtensions: true,
     skipLibCheck: false,
   };
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['program.ts'] }));
+  // The types of fast-check need this global.
+  writeFileSync(join(folder, 'signal.d.ts'), 'interface AbortSignal {}');
+  writeFileSync(
+    join(folder, 'tsconfig.json'),
+    JSON.stringify({ compilerOptions, files: ['program.ts', 'signal.d.ts'] }),
+  );
   return command(folder, process.execPath, join(ROOT, 'node_modules/typescript/bin/tsc'));
 }
 
