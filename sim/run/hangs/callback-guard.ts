@@ -8,10 +8,10 @@ import { durationText, ms } from '../../base/time.ts';
 import type { Limits } from '../../kernel/limits.ts';
 import { withRealHost } from '../../world/host/calls.ts';
 import { stackHere } from '../../world/host/simulated-host.ts';
-import { returnsWithin } from './interrupt.ts';
+import { hostTime, returnsWithin } from './interrupt.ts';
 import { commonest, LOCATING_MS, type Place } from './known-hangs.ts';
 import { inOwnAsyncContext, repairProcess } from './repair.ts';
-import { placeIn, returnsWhileSampled, sharedSampler } from './sampler.ts';
+import { placeIn, returnsWhileSampled, SAMPLED, sharedSampler } from './sampler.ts';
 import { timeoutMsOf } from './timeout.ts';
 
 interface Callback<T> {
@@ -28,7 +28,9 @@ function locate(call: () => unknown): Place | undefined {
   const samples: Error[] = [];
   const sampler = sharedSampler();
   inOwnAsyncContext((asyncId) => {
-    sampler.begin(() => void samples.push(stackHere()));
+    // An interruption is lost during a sample, so the samples end before it.
+    const until = hostTime() + LOCATING_MS * SAMPLED;
+    sampler.begin(() => (hostTime() > until ? sampler.stop() : void samples.push(stackHere())));
     if (!returnsWhileSampled(LOCATING_MS, call)) withRealHost(() => repairProcess(asyncId, false));
   });
   // The first samples may be from correct code before the loop.
