@@ -82,7 +82,7 @@ export function evidenceBlocks(summary: SearchSummary): readonly Block[] {
   const untried = [
     ...unsetOptions(summary).map(([, text]) => text),
     ...(summary.restrictions?.sparesClients ? [CLIENT_CRASHES] : []),
-    ...gapLine(summary),
+    ...gapLine(summary, 'custom nodes'),
   ];
   return [
     ranBlock(files),

@@ -20,6 +20,8 @@ const anyOf = (words: readonly string[]): string =>
 interface Gap {
   readonly fault: string;
   readonly family: string;
+  /** Whether the nodes run the user's code. */
+  readonly isCustom: boolean;
   /** The component, or else the role. */
   readonly subject: string;
   /** A component, or else the nodes of a role. Its phases follow if the fault affected it in others: `db (while primary)`. */
@@ -29,8 +31,10 @@ interface Gap {
 function gapsOf({ gaps, strategy, coverage, components = {} }: SearchSummary): readonly Gap[] {
   // A systematic search is measured by its calls.
   if (strategy === 'systematic') return [];
-  const matters = (family: string): boolean => coverage.handlers === undefined || AFFECT_ANY_CODE.has(family);
-  const running = gaps.cells.filter(({ family, phase }) => !NOT_RUNNING.has(phase) && matters(family));
+  const isCustom = (role: string): boolean => Object.hasOwn(coverage.handlers ?? {}, role);
+  const running = gaps.cells.filter(
+    ({ family, role, phase }) => !NOT_RUNNING.has(phase) && (!isCustom(role) || AFFECT_ANY_CODE.has(family)),
+  );
   return [...groupBy(running, ({ family, role }) => `${family} ${role}`).values()].flatMap((cells) => {
     const { family, role } = cells[0] as UnexercisedCell;
     const observed = Object.keys(coverage.phases[role] ?? {}).filter((phase) => !NOT_RUNNING.has(phase));
@@ -40,6 +44,7 @@ function gapsOf({ gaps, strategy, coverage, components = {} }: SearchSummary): r
     return (names ?? [role]).map((subject) => ({
       family,
       subject,
+      isCustom: isCustom(role),
       fault: faultNoun(family),
       target: `${subject}${names ? '' : ' nodes'}${when}`,
     }));
@@ -58,8 +63,8 @@ export const gapTexts = (summary: SearchSummary): string[] =>
   );
 
 /** Names as many gaps as fit into one line, crashes first, and counts the others. Returns no line if there is no gap. */
-export function gapLine(summary: SearchSummary): string[] {
-  const gaps = gapsOf(summary);
+export function gapLine(summary: SearchSummary, of: 'all' | 'custom nodes' | 'models' = 'all'): string[] {
+  const gaps = gapsOf(summary).filter(({ isCustom }) => of === 'all' || isCustom === (of === 'custom nodes'));
   const textOf = (some: readonly Gap[]): string =>
     [...groupBy(some, ({ fault }) => fault)]
       .map(([fault, own]) => `${fault} of ${own.map(({ target }) => target).join(', ')}`)

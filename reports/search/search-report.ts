@@ -232,7 +232,10 @@ function gapBlocks(summary: SearchSummary, status: ReportStatus): readonly Block
     ...reasons.map(inDocuments),
     status === 'passed' ? limits : inDocuments(limits),
     inDocuments(notEvaluated),
-    { ...listBlock('not tested', [], [...untested, ...(hasEvidence ? [] : gapLine(summary))]), terse: untested },
+    {
+      ...listBlock('not tested', [], [...untested, ...gapLine(summary, hasEvidence ? 'models' : 'all')]),
+      terse: untested,
+    },
     ...(hasEvidence ? evidenceBlocks(summary) : []),
   ];
 }

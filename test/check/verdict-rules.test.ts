@@ -110,7 +110,7 @@ function changesBetween(before, after) {
 
 test('each rule makes every change of status that it declares, and no other', async () => {
   const seen = new Set();
-  for (const run of await fc.sample(runs, 1000)) {
+  for (const run of await fc.sample(runs, { numRuns: 1000 })) {
     const [evaluated, facts] = runOf(run);
     let verdicts = evaluated;
     for (const { name, apply } of VERDICT_RULES) {

@@ -34,7 +34,9 @@ describe('the septet encoding', () => {
 
 test('word codes round-trip any text that their dictionary can hold', async () => {
   const distinct = (length) => Array.from({ length }, (_, i) => String.fromCodePoint(0x4e00 + i)).join(' ');
-  const texts = (await fc.sample(fc.string({ unit: 'binary' }), 100)).map((text) => `${text}someName\n`.repeat(7));
+  const texts = (await fc.sample(fc.string({ unit: 'binary' }), { numRuns: 100 })).map((text) =>
+    `${text}someName\n`.repeat(7),
+  );
   for (const text of [...texts, '', '\ufeff', distinct(2_160)]) expect(decodeWords(encodeWords(text))).toBe(text);
   expect(encodeWords('variable '.repeat(100)).length).toBe(209);
   expect(encodeWords(distinct(2_161))).toBeUndefined();

@@ -23,7 +23,9 @@ test('each file holds the variants of one design, whose names start with the fil
 // scenarios.validate.ts covers all scenarios.
 test('a scenario has the same digest by its path as by its name @slow', async () => {
   const golden = JSON.parse(readFileSync('test/scenarios/golden-digests.json', 'utf8')) as Record<string, string>;
-  const [some = []] = await fc.sample(fc.shuffledSubarray([...scenarioGroups], { minLength: 2, maxLength: 2 }), 1);
+  const [some = []] = await fc.sample(fc.shuffledSubarray([...scenarioGroups], { minLength: 2, maxLength: 2 }), {
+    numRuns: 1,
+  });
   const names = some.flatMap((designs) => designs.map(({ name }) => name));
   const digests = digestsIn([...new Set(names.map(scenarioFile))]);
   expect(digests).toEqual(Object.fromEntries(names.map((name) => [name, golden[name]])));

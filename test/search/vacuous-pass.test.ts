@@ -176,9 +176,9 @@ describe('a search', () => {
   });
 
   test('says that clients were not crashed, unless the scenario lists their faults', () => {
-    expect(searchText(entryOf({}), { width: 200 })).toContain('crashes of the role client');
+    expect(searchText(entryOf({}), { width: 200 })).toContain('crashes of clients');
     const nemesis = { limits: { roles: { client: ['crash', 'pause', 'slow'] } } };
-    expect(searchText(entryOf({ nemesis }), { width: 200 })).not.toContain('role client');
+    expect(searchText(entryOf({ nemesis }), { width: 200 })).not.toContain('crashes of clients');
   });
 });
 

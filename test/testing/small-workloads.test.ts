@@ -64,7 +64,7 @@ test('a counterexample keeps only the operations that its failure needs @slow', 
     const property = fc.property(arbitrary, schedules(), (...inputs) => !fails(...inputs));
     const { counterexample } = await runDetails(property, { examples: [[operations, FAULTS]], numRuns: 1 });
     expect(counterexample[0].map(({ f }) => f)).toEqual(['write', 'write', 'read']);
-    expect(fails(...counterexample)).toBe(true);
+    expect(await inOwnTurn(() => fails(...counterexample))).toBe(true);
   }));
 
 test('a schedule is not left stronger or renamed if no other input has shrunk', async () => {

@@ -157,11 +157,13 @@ describe('arbitrary fault schedules', () => {
     'have no faults if the scenario lists no profile: %s',
     async (strategy) => {
       const scenario = idle({ profiles: [] });
-      expect((await fc.sample(faultSchedules(scenario, { strategy }), 20)).flat()).toEqual([]);
+      expect((await fc.sample(faultSchedules(scenario, { strategy }), { numRuns: 20 })).flat()).toEqual([]);
       const runs = await fc.sample(scenarioRuns(scenario, { strategy }), { numRuns: 20, seed: 1 });
       expect(runs.flatMap(({ faults }) => faults)).toEqual([]);
       expect(new Set(runs.map(({ seed }) => seed)).size).toBeGreaterThan(1);
-      expect((await fc.sample(faultSchedules(scenario, { profile: 'crashes' }), 20)).flat()).not.toEqual([]);
+      expect((await fc.sample(faultSchedules(scenario, { profile: 'crashes' }), { numRuns: 20 })).flat()).not.toEqual(
+        [],
+      );
     },
   );
 });
@@ -177,7 +179,9 @@ describe('other arbitraries', () => {
       expect(params['loud'] === true && params['nodes'] === 1).toBe(false);
     }
     expect(new Set(seen.map((params) => params['nodes'])).size).toBe(5);
-    expect(new Set((await fc.sample(scenarioParams(idle()), 50)).map((params) => params['mode'])).size).toBe(3);
+    expect(
+      new Set((await fc.sample(scenarioParams(idle()), { numRuns: 50 })).map((params) => params['mode'])).size,
+    ).toBe(3);
   });
 
   test('irrelevant parameters shrink to their defaults', async () => {

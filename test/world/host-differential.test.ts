@@ -74,7 +74,7 @@ async function dateCases() {
     { weight: 5, arbitrary: fc.tuple(fc.constantFrom(...methods), numbers(0, 4)) },
     fc.tuple(fc.constantFrom('toLocaleString', 'toLocaleDateString', 'toLocaleTimeString', 'format'), locales),
   );
-  return (await fc.sample(fc.tuple(given, calls), 3_000)).map(([args, call]) => [args, ...call]);
+  return (await fc.sample(fc.tuple(given, calls), { numRuns: 3_000 })).map(([args, call]) => [args, ...call]);
 }
 
 test('in any zone and locale, dates in a run behave as in plain Node in UTC @slow', async () => {
@@ -139,13 +139,15 @@ test('the console formats primitive values as util.format does', async () => {
   const marks = fc.constantFrom('%s', '%d', '%i', '%f', '%j', '%c', '%%', '%', '%x', ' ', 'a');
   const patterns = fc.array(marks).map((parts) => parts.join(''));
   const values = fc.oneof(fc.double(), fc.integer(), fc.string(), fc.constantFrom(null, undefined, true, '12.5px'));
-  const calls = await fc.sample(fc.tuple(fc.oneof(patterns, values), fc.array(values, { maxLength: 4 })), 500);
+  const calls = await fc.sample(fc.tuple(fc.oneof(patterns, values), fc.array(values, { maxLength: 4 })), {
+    numRuns: 500,
+  });
   const { result } = inHandler(() => calls.forEach(([first, rest]) => console.log(first, ...rest)));
   expect(result.output.lines.map(({ text }) => text)).toEqual(calls.map(([first, rest]) => format(first, ...rest)));
 });
 
 test('process.hrtime subtracts as in plain Node', async () => {
-  const earlier = await fc.sample(fc.tuple(fc.nat(1e6), fc.nat(999_999_999)), 100);
+  const earlier = await fc.sample(fc.tuple(fc.nat(1e6), fc.nat(999_999_999)), { numRuns: 100 });
   const { value } = inHandler(() => earlier.map((since) => process.hrtime(since)));
   const nanoseconds = ([seconds, rest]) => BigInt(seconds) * 1_000_000_000n + BigInt(rest);
   expect(value.map(nanoseconds)).toEqual(earlier.map((since) => -nanoseconds(since)));

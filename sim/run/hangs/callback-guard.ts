@@ -11,7 +11,7 @@ import { stackHere } from '../../world/host/simulated-host.ts';
 import { hostTime, returnsWithin } from './interrupt.ts';
 import { commonest, LOCATING_MS, type Place } from './known-hangs.ts';
 import { inOwnAsyncContext, repairProcess } from './repair.ts';
-import { placeIn, returnsWhileSampled, SAMPLED, sharedSampler } from './sampler.ts';
+import { placeIn, returnsWhileSampled, sharedSampler } from './sampler.ts';
 import { timeoutMsOf } from './timeout.ts';
 
 interface Callback<T> {
@@ -23,16 +23,26 @@ interface Callback<T> {
   call(this: void): T;
 }
 
+/** A busy machine may take no sample in one attempt. */
+const MAX_ATTEMPTS = 10;
+const ENOUGH_SAMPLES = 4;
+/** The part of an attempt in which samples are taken. */
+const SAMPLED = 0.9;
+
 /** Returns where `call` spends its time, unless that is in Orrery's own code. */
 function locate(call: () => unknown): Place | undefined {
   const samples: Error[] = [];
   const sampler = sharedSampler();
-  inOwnAsyncContext((asyncId) => {
-    // An interruption is lost during a sample, so the samples end before it.
-    const until = hostTime() + LOCATING_MS * SAMPLED;
-    sampler.begin(() => (hostTime() > until ? sampler.stop() : void samples.push(stackHere())));
-    if (!returnsWhileSampled(LOCATING_MS, call)) withRealHost(() => repairProcess(asyncId, false));
-  });
+  let hasReturned = false;
+  for (let attempt = 0; attempt < MAX_ATTEMPTS && !hasReturned && samples.length < ENOUGH_SAMPLES; attempt++)
+    hasReturned = inOwnAsyncContext((asyncId) => {
+      // An interruption is lost during a sample, so the samples end before it.
+      const until = hostTime() + LOCATING_MS * SAMPLED;
+      sampler.begin(() => (hostTime() > until ? sampler.stop() : void samples.push(stackHere())));
+      if (returnsWhileSampled(LOCATING_MS, call)) return true;
+      withRealHost(() => repairProcess(asyncId, false));
+      return false;
+    });
   // The first samples may be from correct code before the loop.
   return commonest(withRealHost(() => samples.slice(samples.length >> 2).flatMap(placeIn)));
 }

@@ -93,9 +93,6 @@ let shared: Sampler | undefined;
 
 export const sharedSampler = (): Sampler => (shared ??= withRealHost(() => new Sampler()));
 
-/** The part of a timeout in which the work is sampled. */
-export const SAMPLED = 0.9;
-
 /** An interruption is lost if it arrives during a sample, so a second one follows after this many milliseconds. */
 const SECOND_INTERRUPTION_MS = 250;
 

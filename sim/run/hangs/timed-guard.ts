@@ -16,10 +16,11 @@ import type { Guarded, HangGuard } from './hang-guard.ts';
 import { hostTime, returnsWithin } from './interrupt.ts';
 import { HANG, hangsOf, type KnownHangs } from './known-hangs.ts';
 import { inOwnAsyncContext, repairProcess } from './repair.ts';
-import { placeIn, returnsWhileSampled, SAMPLED, sharedSampler, type Sampler } from './sampler.ts';
+import { placeIn, returnsWhileSampled, sharedSampler, type Sampler } from './sampler.ts';
 
-/** The length of a slice, as a share of the timeout. */
+/** The length of a slice, and the part of an event in which it is sampled, as shares of the timeout. */
 const SLICE = 0.05;
+const SAMPLED = 0.9;
 /** The events of models are short and many, so the clock is read only after this many. A check or a callback in one can loop. */
 const MODEL_EVENTS = 256;
 

@@ -64,7 +64,7 @@ test('any value survives double quotes, with any layout', async () => {
 });
 
 test('any text gives variables or a ConfigError', async () => {
-  const outcomes = (await fc.sample(text, 500)).map((value) => isAccepted(() => read(`A=${value}`)));
+  const outcomes = (await fc.sample(text, { numRuns: 500 })).map((value) => isAccepted(() => read(`A=${value}`)));
   expect(new Set(outcomes)).toEqual(new Set([true, false]));
 });
 

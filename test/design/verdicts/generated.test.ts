@@ -14,7 +14,7 @@ describe('generated designs @slow', () => testGeneratedDesigns(4));
 testOpenNetworks(6);
 
 test('the generator produces every component type', async () => {
-  const types = (await fc.sample(subsystems('a'), 300)).flatMap(({ components }) =>
+  const types = (await fc.sample(subsystems('a'), { numRuns: 300 })).flatMap(({ components }) =>
     Object.values(components).map(({ type }) => type),
   );
   expect([...new Set(types)].sort()).toEqual(COMPONENT_TYPES.map(({ name }) => name).sort());
@@ -56,7 +56,7 @@ test('the generator sets every call option, action and field of the types that m
   ];
   const types = COMPONENT_TYPES.filter(({ name }) => names.includes(name));
   const used = new Set();
-  for (const { components, actions } of await fc.sample(subsystems('a'), 1_000)) {
+  for (const { components, actions } of await fc.sample(subsystems('a'), { numRuns: 1_000 })) {
     for (const one of Object.values(components)) {
       const type = types.find(({ name }) => name === one.type);
       if (type !== undefined) addUsed(used, type.name, type.fields, one);
