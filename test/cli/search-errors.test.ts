@@ -78,7 +78,9 @@ const common = ['--seed', 'x', '--jobs', '1', '--profile', 'crashes', ...RANDOM,
 
 function search(...args: string[]): { code: number | null; out: string; err: string } {
   // A small heap runs out sooner.
-  const small = { ...env, NODE_OPTIONS: '--max-old-space-size=200' };
+  // Node aborts the process if one collection exceeds a worker's limit by 16 MB, which a small young generation rules out.
+  const young = args[0] === 'hoards.ts' ? ' --max-semi-space-size=4' : '';
+  const small = { ...env, NODE_OPTIONS: `--max-old-space-size=200${young}` };
   const options = { cwd: folder, env: small, timeout: 100_000 } as const;
   const { status, stdout, stderr } = runOrrery(['search', ...args], options);
   return { code: status, out: stdout, err: stderr };
