@@ -3,6 +3,7 @@
  * engine and packages stay as they are, whereas V8's precise coverage would slow them too.
  */
 import { resolve } from 'node:path';
+import { unescape } from 'node:querystring';
 import type * as Esbuild from 'esbuild';
 import { isInPackages, pathFrom } from '../../programs/os/base/host-paths.ts';
 import { COUNTER } from '../../sim/async/node-file.ts';
@@ -74,7 +75,8 @@ export class LineCounter {
   instrument(code: string, map: SourceMap, folder: string): { code: string; map: SourceMap } {
     const bundle = this.bundles++;
     const mapped = new MappedCode(code, map);
-    const names = new Set(map.sources.map((source) => decodeURIComponent(source)));
+    // esbuild escapes the names of files, but not those of generated modules, on which `decodeURIComponent` can throw.
+    const names = new Set(map.sources.map((source) => unescape(source)));
     const comments = [...code.matchAll(FILE_COMMENT)].filter(([, name]) => names.has(name as string));
     const opening: Insertion[] = [];
     const closing: Insertion[] = [];

@@ -113,6 +113,11 @@ test('a file that is loaded on demand has not run until then, and an inlined enu
   expect(gapsOf(counter)).toEqual([]);
 });
 
+test('a source whose name has a bare percent sign is no error', () => {
+  const counter = new LineCounter('.', () => esbuild);
+  expect(counter.instrument('f();', { sources: ['meta:100%/a.ts'], mappings: '' }, '.').code).toBe('f();');
+});
+
 test('a package is not counted', () => {
   const files = {
     'main.ts': "export { f } from 'p';\nexport const g = 1;",
