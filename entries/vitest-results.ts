@@ -1,4 +1,4 @@
-/** Tells Vitest about the files that a search has used, and the lines that it has run. */
+/** Reports to Vitest the files that a search has used, and the lines that it has run. */
 import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -7,7 +7,7 @@ import { hasNodeFlags } from './run-thread.ts';
 /** Returns the file in which `assertHolds` asks for the outline, because it shows the terminal's report to its user. */
 export const outlineFile = (): string | undefined => process.env[OUTLINE_VARIABLE];
 
-/** Tells `assertHolds` the absolute paths of files on which its result depends. Call it on the main thread. */
+/** Reports to `assertHolds` the absolute paths of the files on which its result depends. Call it on the main thread. */
 export function noteUsedFiles(paths: readonly string[]): void {
   const file = outlineFile();
   if (file !== undefined) appendFileSync(usedFilesList(file), paths.map((path) => `${path}\n`).join(''));

@@ -7,7 +7,7 @@ import { listBlock, plainSection, untested, type Block, type Section } from '../
 import { gapLine } from './gap-texts.ts';
 import type { SearchEntry } from './search-entry.ts';
 
-/** The room for a list in one line of the terminal, in characters. */
+/** The width of a list in one line of the terminal, in characters. */
 const LINE_WIDTH = 96;
 /** The number of lines that a page shows before and after those that never ran. */
 const CONTEXT_LINES = 3;
