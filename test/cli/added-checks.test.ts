@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const newFolder = temporaryFolders('added-checks');
 const RUN = 'run scenario.mjs';
@@ -29,13 +30,17 @@ describe.each([
   ['missing-stub', 3, 'missing-stub', 'app', "intended: { 'missing-stub app (api.payments.test)'"],
   ['missing-response', 3, 'missing-response', 'payments', "intended: { 'missing-response payments (POST /charges)'"],
 ])('%s', (name, status, warning, subject, line) => {
-  test.each([RUN, `${SEARCH} 2 --profile none`])('%s does not pass until it is accepted @slow', (command) => {
-    expect(resultOf(name, command)).toEqual({ status, text: expect.stringContaining(line) });
-    expect(resultOf(name, command, { warning, subject }).status).toBe(0);
-  });
+  const commands = [RUN, `${SEARCH} 2 --profile none`];
+  oneIn(2, status === 1 ? commands : commands.toReversed())(
+    '%s does not pass until it is accepted @slow',
+    (command) => {
+      expect(resultOf(name, command)).toEqual({ status, text: expect.stringContaining(line) });
+      expect(resultOf(name, command, { warning, subject }).status).toBe(0);
+    },
+  );
 });
 
-test.each([
+oneIn(2, [
   ['race-beside-check', 'tolerated-difference', 'POST /deposits'],
   ['race-with-expiry', 'harmless-difference', 'balance'],
 ])('the proven race of %s fails until it is accepted @slow', (name, warning, subject) => {

@@ -2,12 +2,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
 import { noticedIn } from '../support/run-design.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const fileOf = (name) => `test/fixtures/designs/${name}.yaml`;
 const runOf = async (name) => JSON.parse((await attempt(['run', fileOf(name), '--json'])).out.join('\n')).runs[0];
 
 describe('a reference design @slow', () => {
-  test.each([
+  oneIn(2, [
     ['loss-exits-zero', ['lost-work']],
     ['outside-every-zone', ['unplaced-component']],
     ['call-never-made', ['ineffective-setting']],

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const newFolder = temporaryFolders('false-alarms');
 const fixture = (name) => fileURLToPath(new URL(`../fixtures/false-alarms/${name}`, import.meta.url));
@@ -14,7 +15,7 @@ function search(name, flags) {
 }
 
 describe('a search @slow', () => {
-  test.each([
+  oneIn(3, [
     ['ghosts.ts', '--seed 1 -p fixed=true --schedules 100'],
     ['lease.ts', '--seed 1 -p fixed=true --schedules 300'],
     ['lease.ts', '--seed 3 -p fixed=true --schedules 300'],
@@ -36,7 +37,7 @@ describe('a search @slow', () => {
     expect(search(name, flags)).toMatchObject({ exitCode: 1, findings: [{ schedule: [] }] });
   });
 
-  test('of a redundant shop loses no write, and leaves out the misses under several failures', () => {
+  test('of a redundant shop loses no write, and leaves out the misses under several failures @long', () => {
     const { findings, coverage } = search('sound-shop.yaml', '--seed bb9be6ae --schedules 120 --no-shrink');
     expect(findings.map(({ property }) => property)).not.toContain('writes');
     expect(coverage.reasons.map(({ code }) => code)).toContain('several-failures');

@@ -11,6 +11,7 @@ import { TUTORIALS } from '../../cli/project/tutorials.ts';
 import { scenarioPlan } from '../../cli/project/init-plan.ts';
 import { ORRERY } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const scratch = temporaryFolder('init');
 
@@ -122,7 +123,7 @@ describe('with --template', () => {
   const project = (devDependencies) => ({ 'package.json': JSON.stringify({ devDependencies }) });
   const suggestedIn = (out) => nextIn(out).find((line) => line.startsWith('npx orrery '));
 
-  test.each([
+  oneIn(2, [
     ['class', 'linearizable register'],
     ['client-server', 'no acknowledged write is lost'],
     ['protocol', 'at most one leader'],
@@ -151,7 +152,7 @@ describe('with --template', () => {
     expect(readFileSync(TUTORIALS.compose.page, 'utf8')).toContain(`$ ${suggestedIn(out)}\n`);
   });
 
-  test.each([
+  oneIn(2, [
     ['node --test', {}, ['--test']],
     ['Jest in JavaScript', { jest: '30' }, [JEST]],
     ['Jest in TypeScript', { jest: '30', typescript: '5' }, [JEST, '--config', 'inner/jest.config.json']],

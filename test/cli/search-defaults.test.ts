@@ -8,6 +8,7 @@ import { totalOf } from '../../sim/search/trials/run-counter.ts';
 import { checksOf, searchIn, searchResults } from '../support/search-command.ts';
 import { startOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const folder = temporaryFolders('search');
 const FRAGILE = { 'fragile.orrery.ts': readFileSync('test/fixtures/protocols/fragile.ts', 'utf8') };
@@ -54,7 +55,7 @@ describe('a failed search without a budget @slow', () => {
     expect(fragile('', known).groups).toMatchObject([{ example: { patterns: ['pause on db'] } }]);
   });
 
-  test('of double-charge is one failure with a table of triggers', () => {
+  test('of double-charge is one failure with a table of triggers @long', () => {
     const { groups, lines, stdout } = searchIn(folder(), 'double-charge --verbose');
     expect(groups).toHaveLength(1);
     expect(stdout.match(/orrery replay/g).length).toBeGreaterThan(4);
@@ -62,7 +63,7 @@ describe('a failed search without a budget @slow', () => {
   });
 });
 
-test.each([
+oneIn(2, [
   ['no failure', '-p fixed=true', {}],
   ['only accepted failures', '', accepting(...CHECKS.map((check) => ({ check })))],
 ])('a search with %s does not stop early @slow', (_, line, files) => {
@@ -84,7 +85,7 @@ test.each([
   expect(readFileSync(page.replace(/html$/, 'md'), 'utf8')).toContain(`| total | ${simulated} |`);
 });
 
-test.each([
+oneIn(2, [
   ['--schedules 12', { count: 12 }],
   ['', { count: 1000, stopEarly: true }],
 ])('the command with "%s" and explore with %j have the same findings and counts @slow', (line, options) => {
@@ -102,7 +103,7 @@ test.each([
   expect(file.findings).toMatchObject(findings);
 });
 
-test('the example of a long run gets a quick page, unless --pages says otherwise @slow', () => {
+test('the example of a long run gets a quick page, unless --pages says otherwise @slow @long', () => {
   const sizeWith = (flag) => {
     const { cwd, pages } = searchIn(folder(), `gray-failure-round-robin --bail --no-shrink --jobs 1 ${flag}`);
     return statSync(join(cwd, 'orrery-report', pages[0])).size;

@@ -9,6 +9,7 @@ import { parseSchedule } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { runOrrery, startOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const root = temporaryFolder('tolerances');
 const HEARTBEAT = 'test/fixtures/protocols/heartbeat.ts';
@@ -68,7 +69,7 @@ describe('a measurement of tolerances @slow', () => {
     expect((await measure(HEARTBEAT, '--jobs=3')).json).toEqual(json);
   });
 
-  test.each([
+  oneIn(2, [
     ["maxClockSkew: '400ms'", 0],
     ["maxClockSkew: '600ms'", 1],
     // This drift fails only by accumulating more than the assumed skew.
@@ -83,7 +84,7 @@ describe('a measurement of tolerances @slow', () => {
     expect([merged.status, JSON.parse(merged.stdout).tolerances]).toEqual([expected, json.tolerances]);
   });
 
-  test('finds the one step at which a pause or a delay is worst, and suggests bounds that hold together', async () => {
+  test('finds the one step at which a pause or a delay is worst, and suggests bounds that hold together @long', async () => {
     const { kinds } = await measure('test/fixtures/protocols/busy-lease.ts', '--jobs=1');
     for (const { failed } of [kinds.pause, kinds.delay]) {
       expect(failed.amount).toBeGreaterThan(105_000);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
 import { temporaryFolder } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const root = temporaryFolder('strict');
 
@@ -26,7 +27,7 @@ function project(design, known?) {
 const entry = (subject) => `- { scenario: store, warning: lost-work, subject: ${subject}, reason: Only drafts. }\n`;
 const OUT = ['--out', root];
 
-test.each([
+oneIn(2, [
   ['run', OUT],
   ['search', ['--seed', '1', '--schedules', '12', '--profile', 'crashes', '--jobs', '1', ...OUT]],
   ['weak-points', ['--no-pairs', '--jobs', '1']],

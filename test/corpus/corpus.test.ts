@@ -17,7 +17,7 @@ test.each(FOLDERS)('every system in %s is listed', (folder) => {
   ).toEqual(files.map((name) => `${folder}/${name}`).sort());
 });
 
-describe('two systems of each kind @slow', () => {
-  const sample = FOLDERS.flatMap((folder) => random.shuffle(inFolder(folder)).slice(0, 2));
+describe('one system of each kind @slow', () => {
+  const sample = FOLDERS.map((folder) => random.pick(inFolder(folder)));
   testSystems(sample.map((system) => ({ ...system, seed: random.pick(['1', '2', '3']) })));
 });

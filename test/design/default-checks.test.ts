@@ -9,6 +9,7 @@ import { runOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { noticedIn, runDesign, scenarioFrom } from '../support/run-design.ts';
 import { design } from './warnings/warned-design.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const textOf = (name) => readFileSync(`test/fixtures/designs/defaults/${name}.yaml`, 'utf8');
 const resultOf = (name, more = '', options = {}) => runDesign(textOf(name) + more, { seed: name, ...options });
@@ -154,7 +155,7 @@ describe('the commands @slow', () => {
 
   const SEARCH = 'search shop.yaml --seed 1 --schedules 8 --jobs 1 --no-shrink --pages quick';
 
-  test.each([
+  oneIn(2, [
     ['double-charge', 1, 'warning: repeated-work, subject: bank', SEARCH],
     ['lost-work', 1, 'warning: lost-work, subject: db, cause: async-call reset db', 'run shop.yaml --strict'],
     ['overload', 3, 'warning: overload, subject: api', 'run shop.yaml --strict'],
@@ -174,7 +175,7 @@ describe('the commands @slow', () => {
     expect([status, places.map(({ answers }) => answers)]).toMatchObject([0, [{ violated: 1 }, { held: 1 }]]);
   });
 
-  test.each([
+  oneIn(2, [
     'sweep shop.yaml --grid users.rate=5/s --replications 1',
     'compare shop.yaml shop.yaml --with users.rate=5/s --replications 2',
     'predict shop.yaml --load 0.1x',
@@ -188,7 +189,7 @@ describe('the commands @slow', () => {
     expect(report.findings.map(({ check }) => check)).toContain('no effect happens twice (bank)');
   });
 
-  test.each([
+  oneIn(2, [
     ['double-charge', 'bank.idempotency-keys'],
     ['overload', 'mailer.instances'],
   ])('%s has the remedy %s', (name, param) => {

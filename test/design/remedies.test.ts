@@ -15,6 +15,7 @@ import { writeParam } from '../../design/remedies/write-param.ts';
 import { specialValues } from '../../design/core/special-values.ts';
 import { parseValue } from '../../design/core/yaml-tree.ts';
 import { crash, s, slow } from '../../sim/index.ts';
+import { oneIn } from '../support/one-in.ts';
 
 function designOf(text) {
   const { design, problems } = parseDesign(text, 'design');
@@ -223,7 +224,7 @@ test('a number that only outlasts the fault names its length @slow', () => {
     expect([outlastsUs, caveats[0]]).toEqual([s(8), expect.stringContaining('8s')]);
 });
 
-test.each([
+oneIn(2, [
   [
     'jobs.dead-letter-queue=dead',
     `  shop: { type: clients, rate: 10/s, reads: 0%, until: 5s, calls: jobs }

@@ -1,5 +1,6 @@
 /** Runs commands in a user's project. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export function attempt(cwd: string, program: string, ...args: string[]): SpawnSyncReturns<string> {
@@ -19,8 +20,15 @@ export function command(cwd: string, program: string, ...args: string[]): string
   return stdout;
 }
 
-/** Packs this checkout into the folder, and returns the tarball's path. */
+let packed;
+
+/** Writes the tarball of this checkout into the folder, and returns its path. The suite packs only once. */
 export function pack(folder: string): string {
-  const [{ filename }] = JSON.parse(command('.', 'npm', 'pack', '--json', '--pack-destination', folder));
-  return join(folder, filename);
+  if (packed === undefined) {
+    const [{ filename }] = JSON.parse(command('.', 'npm', 'pack', '--json', '--pack-destination', folder));
+    packed = { filename, bytes: readFileSync(join(folder, filename)) };
+  }
+  const path = join(folder, packed.filename);
+  writeFileSync(path, packed.bytes);
+  return path;
 }

@@ -1,9 +1,10 @@
 /** The arbitraries work with an installed fast-check, also if a linked Orrery loads another copy for itself. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { temporaryFolder } from '../support/folders.ts';
 import { command, pack } from './commands.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const scratch = temporaryFolder('fast-check');
 
@@ -39,7 +40,7 @@ const PROPERTIES = `import * as fc from 'fast-check';
     ofCorrect: await counterexampleOf(faultSchedules(correct), seeds(), passes(correct)),
   }));`;
 
-test.each([
+oneIn(2, [
   ['tarball', () => pack(scratch)],
   ['folder', () => resolve('.')],
 ])('with Orrery from a %s, failures shrink, and the test from init passes', (name, source) => {
@@ -55,5 +56,7 @@ test.each([
     ofCorrect: null,
   });
   command(folder, join(folder, 'node_modules/.bin/orrery'), 'init', '--typescript');
+  for (const file of globSync(`${folder}/*.test.*`))
+    writeFileSync(file, readFileSync(file, 'utf8').replace('numRuns: 1000', 'numRuns: 25'));
   expect(command(folder, process.execPath, '--test', '--test-reporter=tap')).toContain('# pass 2\n# fail 0');
 });

@@ -70,7 +70,7 @@ test('node --test passes one property, and fails the other with its steps', () =
   expect(inNode.status).toBe(1);
 });
 
-test.each([
+oneIn(2, [
   ['ts-jest', { ...sources(MATCHERS), ...TS_JEST }, ['jest']],
   ['babel-jest', { ...sources(MATCHERS), 'babel.config.json': BABEL }, ['jest']],
   ['vitest', sources(`import { expect, test } from 'vitest'; ${MATCHERS}`), ['vitest', 'run']],
@@ -190,7 +190,7 @@ describe.each([
     expect(output).not.toContain('not awaited');
   });
 
-  test.each([
+  oneIn(2, [
     ['alone', [forgetfulTest(header)]],
     ['followed', [forgetfulTest(header, "test('returned', () => search(1));")]],
     ['beside', [forgetfulTest(header), `${header} test('other', () => {});`]],
@@ -205,7 +205,8 @@ test('the test of the README finds the bug under default ts-jest, and passes wit
   const text = blockWith('assertHolds(');
   const elector = readFileSync('scenarios/async/elector.ts', 'utf8').replace('rechecksTerm: b', 'rechecksTerm?: b');
   const folder = project('npm/readme', {
-    'election.test.ts': text,
+    // test/guides/readme-test.manual.ts runs the whole search.
+    'election.test.ts': text.replace(".ts')", ".ts', { schedules: 50 })"),
     'election.orrery.ts': blockWith("name: 'election'"),
     'elector.ts': elector.replace('if (rechecksTerm && ', 'if ('),
   });
@@ -222,6 +223,7 @@ test('the test of the README finds the bug under default ts-jest, and passes wit
 const USES_OF_RESULT = `import { rejects } from 'node:assert';
 import { inOwnTurn, type Scenario } from 'orrery';
 import { assertHolds } from 'orrery/test';
+import { oneIn } from '../support/one-in.ts';
 declare const scenario: Scenario;
 declare const either: Scenario | string;
 test('object', () => assertHolds(scenario));
@@ -240,7 +242,7 @@ test('the result of assertHolds compiles as void, and for an object as a promise
   expect(command(folder, bin('tsc'))).toBe('');
 });
 
-test.each([
+oneIn(2, [
   ['node', {}, ['npm', 'test']],
   ['jest', TS_JEST, [bin('jest')]],
   ['vitest', {}, [bin('vitest'), 'run']],

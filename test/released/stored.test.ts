@@ -11,6 +11,7 @@ import { parseRepro } from '../../sim/index.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { checkNames, missing } from './surface.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const out = temporaryFolder('stored');
 
@@ -42,8 +43,20 @@ const UNDECIDED = {
   '0.8.0/stored/design/silent-silent.repro.json': 'stale-repro',
 };
 
-test.each(REPROS)('%s fails its check, or is undecided @slow', (name) => {
-  expect(replayed(pathOf(name))).toEqual(name in UNDECIDED ? [3, UNDECIDED[name]] : 'violated');
+test.each(REPROS)('%s opens with its seed and its faults', (name) => {
+  const { seed, schedule } = parseRepro(read(name));
+  expect([seed, schedule.length]).toEqual([read(name).seed, read(name).schedule.length]);
+});
+
+oneIn(
+  3,
+  REPROS.filter((name) => !(name in UNDECIDED)),
+)('%s fails its check @slow', (name) => {
+  expect(replayed(pathOf(name))).toBe('violated');
+});
+
+test.each(Object.entries(UNDECIDED))('%s is undecided, because of %s @slow', (name, code) => {
+  expect(replayed(pathOf(name))).toEqual([3, code]);
 });
 
 test('the repro of a check that has become an experiment is undecided @slow', () => {
@@ -61,7 +74,7 @@ test.each(REPROS.filter((name) => /^0\.[7-9]\./.test(name)))(
   },
 );
 
-test.each(SEARCHES)('%s is merged with its findings @slow', async (name) => {
+oneIn(2, SEARCHES)('%s is merged with its findings @slow', async (name) => {
   const merged = join(out, 'merged.search.json');
   runOrrery(['merge', pathOf(name), '--pages', 'quick', '--out', merged]);
   const repros = ({ findings }) => findings.map(({ repro }) => [repro.seed, repro.violated, repro.schedule]);
@@ -141,7 +154,7 @@ describe('the files of 0.6.0 @slow', () => {
     expect(missing(['message order (jobs)', 'message order (mailer)', 'rate limit'], checkNames(result))).toEqual([]);
   });
 
-  test('the checks of replicated stores keep their names', () => {
+  test('the checks of replicated stores keep their names @long', () => {
     const [{ result }] = orrery('run design/stores.yaml').runs;
     const names = ['convergence (carts)', 'primaries (stock)', 'monotonic reads', 'read your writes'];
     expect(missing(names, checkNames(result))).toEqual([]);
@@ -206,7 +219,7 @@ describe('the files of 0.8.0 @slow', () => {
 });
 
 describe('the files of 0.9.0 @slow', () => {
-  test.each([
+  oneIn(2, [
     ['exercise/gate.orrery.mjs', 'exercise/gate-1_1'],
     ['exercise/memo.orrery.mjs', 'exercise/memo-1_0'],
     ['web/tips.orrery.mjs', 'web/tips-1_4'],

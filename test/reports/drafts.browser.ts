@@ -11,6 +11,7 @@ import { describeInBrowser } from '../support/browser.ts';
 import { temporaryFolder } from '../support/folders.ts';
 import { visit } from './recorded-page.ts';
 import { said, textOf, write } from './workbench-page.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const designOf = ({ rate = '20/s', duration = '4s', faults = '' } = {}) => `question: Does it serve?
 duration: ${duration}
@@ -56,7 +57,7 @@ describeInBrowser('drafts and verdicts of the workbench', (browser) => {
   });
   afterAll(() => void server.close());
 
-  test.each(['file:', 'http:'])(
+  oneIn(2, ['file:', 'http:'])(
     'an edit survives a reload, another design, Back and a new tab, from %s',
     async (scheme) => {
       const { page, complaints, close } = await visit(browser(), urls[scheme]);
@@ -189,7 +190,7 @@ describeInBrowser('drafts and verdicts of the workbench', (browser) => {
     await close();
   });
 
-  test.each(['1', '2'])(
+  oneIn(2, ['1', '2'])(
     'random edits, stops, undos and reloads lose nothing and show no other verdict, seed %s',
     async (seed) => {
       const random = new RandomStream(seed, 'workbench');

@@ -268,7 +268,7 @@ test.each([
   expect(steps.map(({ text }) => / has `ack` .*query.* from ([^:]*)/.exec(text)?.[1] ?? []).flat()).toEqual([peers]);
 });
 
-test.each([...ASYNC_SYSTEMS])(
+oneIn(3, [...ASYNC_SYSTEMS])(
   'the steps of the async system %s are true @slow',
   async (_name, file) => {
     const { default: scenario } = await import(`../../${file}`);

@@ -157,7 +157,7 @@ describeInBrowser('the report of a starter', (browser) => {
     await close();
   });
 
-  test('design: has the bottleneck, the components and the remedies, and opens on the overloaded component', async () => {
+  test('design: has the bottleneck, the components and the remedies, and opens on the overloaded component @long', async () => {
     const { url, cwd, stdout } = runStarter('design', project, '--remedies');
     const { page, complaints, close } = await visit(browser(), url);
     await saidAgain(page);
@@ -174,7 +174,7 @@ describeInBrowser('the report of a starter', (browser) => {
     await close();
   });
 
-  test('the first chart has only the endpoint that the check counts', async () => {
+  test('the first chart has only the endpoint that the check counts @long', async () => {
     const out = project();
     runOrrery(['run', 'examples/incidents/pool-exhaustion.yaml', '--reporter', 'html', '--out', out]);
     runOrrery(['open', 'examples/incidents/pool-exhaustion.yaml', '--out', `${out}/bench`]);

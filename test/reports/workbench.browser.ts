@@ -262,7 +262,7 @@ expect: { violated: [reads] }`;
     writeFileSync(path, renderWorkbench([{ file: 'a.yaml', name: 'a', text: 'question: What?\n' }]));
     const { page, complaints, close } = await visit(browser(), pathToFileURL(path).href);
     expect(await page.locator('#headline').innerText()).toContain('errors');
-    await write(page, readFileSync(join(EXAMPLES, 'retries.yaml'), 'utf8'));
+    await write(page, readFileSync(light, 'utf8'));
     await page.locator('#struck', { hasText: 'stock' }).waitFor();
     await page.getByText('Show as a table').click();
     await page.locator('#map-table td', { hasText: '% fail' }).first().waitFor();
@@ -447,7 +447,7 @@ faults: [{ crash: bank, at: 3s, for: 3s }]`;
       ['light', 1440],
       ['dark', 390],
     ] as const) {
-      const { page, close } = await visit(browser(), url, {
+      const { page, close } = await visit(browser(), lightUrl, {
         colorScheme,
         viewport: { width, height: 844 },
         bypassCSP: true,

@@ -178,7 +178,7 @@ checks: { effects: exactly once }`);
     expect(space.outcome(0).violated).toEqual(['effects']);
   });
 
-  test('fails an outage that only its fault ends, although the first fault is shorter than the limit @slow', () => {
+  test('fails an outage that only its fault ends, although the first fault is shorter than the limit @slow @long', () => {
     const scenario = service({ db: 'replicas: 1, failover: never', checks: 'recovery: outages up to 35s' });
     expect(searched(scenario, 12).findings).not.toEqual([]);
   });

@@ -29,6 +29,7 @@ import { sleep } from '../../bench/deep-bugs/waiting.ts';
 import { stepsOf } from '../../explain/trace/steps.ts';
 import { countingRuns } from '../../sim/run/counting-runs.ts';
 import { searched } from './storm-scenarios.ts';
+import { oneIn } from '../support/one-in.ts';
 
 /** Each of five peers pings the others every 100 ms, or only the first of them. `heard` receives each ping. */
 const pinging = ({ fanOut = 4, role = 'peer', link = {}, limits = {}, heard = (_ping) => {}, ...spec } = {}) =>
@@ -197,7 +198,10 @@ describe('a slow world', () => {
         run(pinging({ heard: ({ round, at }) => expect(at - ms(100) * round).toBeLessThan(ms(25)) }), trial);
   });
 
-  test.each(SLOW_BUGS.map((bug) => [bug.name, bug]))('finds %s, and nothing in its fix @slow', async (_name, bug) => {
+  oneIn(
+    2,
+    SLOW_BUGS.map((bug) => [bug.name, bug]),
+  )('finds %s, and nothing in its fix @slow', async (_name, bug) => {
     const first = (fixed, most) =>
       inOwnTurn(() => firstFinding(bug, { seed: '1', strategy: 'alternate', fixed, most }));
     const { index, violated } = await first(false, 200);

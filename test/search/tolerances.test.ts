@@ -10,6 +10,7 @@ import { SearchSpace } from '../../sim/search/strategies/search.ts';
 import { withTiming } from '../../sim/search/strategies/stressed-timing.ts';
 import { ToleranceSearch } from '../../sim/search/tolerances.ts';
 import lease from '../fixtures/protocols/busy-lease.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const CHECK = 'no write after the successor';
 const profile = profileNamed('mixed');
@@ -98,7 +99,7 @@ describe('the confirming search @slow', () => {
     expect(suggested).toBeLessThan(0.55 * assumed[0]);
   });
 
-  test.each([
+  oneIn(2, [
     ['keeps failing', Array(5).fill(pauseOf(2_000))],
     ['fails without that kind', [[]]],
   ])('leaves no suggestion if it %s', async (_, schedules) => {

@@ -7,6 +7,7 @@ import { violationKind } from '../../sim/search/trials/violation-kind.ts';
 import { temporaryProjects } from '../programs/project.ts';
 import { simulate } from '../programs/simulate.ts';
 import { mergeCoverage, NO_COVERAGE } from '../../sim/search/coverage/coverage.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const FOLDER = resolve('test/services/session-checks');
 const LINES = readFileSync(join(FOLDER, 'app.cjs'), 'utf8').split('\n');
@@ -48,7 +49,7 @@ test.each([
   expect(result.evidence.focus).toMatchObject({ file: 'app.cjs', line: lineOf(mark) });
 });
 
-test.each([
+oneIn(2, [
   ['early accepted limited', OUTAGE],
   ['expiring', OUTAGE],
   ['conflict', OUTAGE],

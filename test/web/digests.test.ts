@@ -32,8 +32,11 @@ test.each([
   expect(inNewProcess(`${prelude}; ${IMPORT} return [${digest}, ${digest}];`)).toEqual([DIGEST, DIGEST]);
 });
 
-test('2,000 runs in one process do not leak @slow', () => {
-  const [, ...later] = inNewProcess(`${IMPORT} return measureBatches(5, 400);`);
-  // The worlds of these runs take over 100 MB together.
+test.each([
+  [500, ''],
+  [2_000, ' @long'],
+])('%i runs in one process do not leak @slow%s', (runs) => {
+  const [, ...later] = inNewProcess(`${IMPORT} return measureBatches(5, ${runs / 5});`);
+  // The worlds of 300 runs take about 20 MB together.
   expect(later.at(-1) - later[0]).toBeLessThan(5e6);
-}, 120_000);
+});

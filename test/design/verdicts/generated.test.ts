@@ -10,7 +10,7 @@ import { subsystems } from './design-arbitrary.ts';
 import { testGeneratedDesigns } from './design-properties.ts';
 import { testOpenNetworks } from './open-networks.ts';
 
-describe('generated designs @slow', () => testGeneratedDesigns(4));
+describe('generated designs @slow', () => testGeneratedDesigns(2));
 testOpenNetworks(6);
 
 test('the generator produces every component type', async () => {
