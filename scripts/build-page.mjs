@@ -40,6 +40,9 @@ const NODE_ONLY = {
   'timed-guard.ts': 'TimedGuard',
 };
 
+/** A browser has no inspector. */
+const INSPECTOR_ONLY = { 'private-field-reader.ts': 'PrivateFieldReader' };
+
 /** A design has no programs, so its search never runs a drill. */
 const PROGRAMS_ONLY = { 'drill-pilot.ts': 'DrillPilot' };
 
@@ -65,7 +68,7 @@ const without = (folder, modules) => ({
     ),
 });
 
-const withoutInterruption = without('hangs', NODE_ONLY);
+const withoutNode = [without('hangs', NODE_ONLY), without('values', INSPECTOR_ONLY)];
 
 /**
  * Bundles the report's worker so that it exposes these modules.
@@ -89,9 +92,10 @@ async function engineWith(modules, names) {
       loader: 'ts',
     },
     write: false,
+    charset: 'utf8',
     // immer reads NODE_ENV. Nothing else uses a Node global.
     define: { 'process.env.NODE_ENV': '"production"' },
-    plugins: [native, withoutInterruption, without('world', LIGHT_RECORDING_ONLY), without('trace', EXERCISES_ONLY)],
+    plugins: [native, ...withoutNode, without('world', LIGHT_RECORDING_ONLY), without('trace', EXERCISES_ONLY)],
   });
   const [output] = Object.values(metafile.outputs);
   const used = Object.entries(output?.inputs ?? {})
@@ -146,7 +150,7 @@ export async function buildPage(folder) {
       ],
       outdir: folder,
       define: { 'process.env.NODE_ENV': '"production"' },
-      plugins: [native, withoutInterruption, without('strategies', PROGRAMS_ONLY)],
+      plugins: [native, ...withoutNode, without('strategies', PROGRAMS_ONLY)],
     }),
     // The packages that models import directly.
     build({ ...shared, format: 'esm', entryPoints: ['yaml', 'valibot'], outdir: folder }),
