@@ -5,28 +5,22 @@ import { runningLoader } from './boot/running-loader.ts';
 import { outlineFile } from './host/caller.ts';
 import { ExitCode } from './host/exit-codes.ts';
 import { ownTerminal } from './host/terminal.ts';
-import { SharedObjects } from './load/shared-objects.ts';
+import { ReusableProcess } from './load/reusable-process.ts';
 import { main } from './main.ts';
 
 /** After any other exit code, the search may have left work behind. */
 const VERDICTS: readonly ExitCode[] = [ExitCode.asExpected, ExitCode.violated, ExitCode.undecided];
-
-/** Node never frees a module, so the process ends once it has grown by this many bytes since its first search. */
-const MAX_GROWTH = 512 * 2 ** 20;
 
 /** Returns the exit code of the last search. harness/host/search-process.ts describes the messages. */
 export async function searchForTests(argv: readonly string[]): Promise<ExitCode> {
   const terminal = ownTerminal(argv);
   const requests = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
   let request: SearchRequest = { argv, cwd: process.cwd(), outlineFile: outlineFile() as string };
-  const shared = new SharedObjects();
-  let maxMemory: number | undefined;
+  const own = new ReusableProcess();
   for (;;) {
     const code = await main(request.argv, terminal);
     runningLoader()?.save(`exit ${code}`);
-    const memory = process.memoryUsage.rss();
-    maxMemory ??= memory + MAX_GROWTH;
-    if (!VERDICTS.includes(code) || memory > maxMemory || !shared.reset()) return code;
+    if (!VERDICTS.includes(code) || !own.reset()) return code;
     const mark = `${code}${endMarkOf(request)}`;
     terminal.part?.(mark);
     process.stderr.write(mark);

@@ -50,6 +50,10 @@ export interface SearchArguments extends PlanArguments, OrderArguments {
   readonly json: boolean;
   readonly verbose?: boolean;
   readonly timeout: string;
+  /** In `--watch`, it is aborted by the next edit. The search then ends without its reports. */
+  readonly superseded?: AbortSignal;
+  /** In `--watch`, the time at which the command started. The search first tries the last failure since then. */
+  readonly watchedSince?: number | undefined;
 }
 
 /** The settings of a search that another command starts, and has no flags for. */
@@ -91,6 +95,10 @@ export const searchOptions = <T>(command: Argv<T>) =>
     )
     .option('param', PARAM)
     .option('bail', flag('Stop at the first failure'))
+    .option('watch', {
+      ...flag('Search again after each edit, with the same seed and the last failure first, until Ctrl-C'),
+      alias: 'w',
+    })
     .option('strict', STRICT_SEARCH)
     .option('known', {
       type: 'boolean',
@@ -136,7 +144,7 @@ const scenarioFirst = <T>(command: Argv<T>) =>
       describe:
         'Scenario name, scenario file (.yaml, .ts, .js) or Compose file. file.ts#name selects one scenario in a file',
     })
-    .group(['seed', 'time', 'schedules', 'bail', 'strict'], 'Usual options:')
+    .group(['seed', 'time', 'schedules', 'bail', 'watch', 'strict'], 'Usual options:')
     .group(['from', 'profile', 'strategy', 'tolerances', 'param'], 'Search space:')
     .group(['known', 'shrink', 'budget', 'futures', 'check-determinism'], 'Findings:')
     .group(['jobs', 'timeout', 'resume', 'shard', 'fleet'], 'Execution:')
@@ -149,7 +157,7 @@ const amountOptions = <T>(command: Argv<T>) =>
     .option('schedules', {
       ...numberOption(
         'Number of fault schedules, each with its own seed. 0 runs only the experiments',
-        '1000, or fewer once a failed search finds nothing new; no limit with --time or --strategy systematic',
+        '1000, or fewer once a failed search finds nothing new or a design has run 8 million events; no limit with --time or --strategy systematic',
       ),
       alias: 'seeds',
     })

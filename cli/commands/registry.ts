@@ -23,6 +23,7 @@ import { mergeOptions, PROFILE_NAMES, searchOptions } from '../args/search-optio
 import { workerOptions } from '../args/worker-options.ts';
 import { completionScript, SHELLS } from '../args/completion-scripts.ts';
 import { EXAMPLES } from './examples.ts';
+import { WATCH_SESSION } from '../host/caller.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import type { Configuration } from '../project/configuration.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -131,7 +132,11 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
         values: { profile: PROFILE_NAMES },
       },
       searchOptions,
-      async (args, { terminal }) => (await import('./search.ts')).searchScenario(args, terminal),
+      async (args, call) => {
+        if (!args.watch) return (await import('./search.ts')).searchScenario(args, call.terminal);
+        if (WATCH_SESSION === null) return (await import('./search-watch.ts')).watchSearch(args, call);
+        return (await import('./watched-searches.ts')).serveWatch(args, WATCH_SESSION, call.terminal);
+      },
     ),
     command(
       {

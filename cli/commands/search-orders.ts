@@ -54,7 +54,7 @@ export async function searchEventOrders(
   };
   printSearchCaveats(plan.one.scenario, plan.params, caveats.policy, terminal);
   const search = new OrderSearch(plan);
-  const restoreSignals = handleSignals(search, terminal);
+  const restoreSignals = handleSignals(search, terminal, args.superseded);
   try {
     const answer = await withProgress(search, terminal, args, () => search.run());
     const path = `${plan.keep.path}.json`;

@@ -76,7 +76,7 @@ export async function measureTolerances(
     const space = spacesOf(scenario, { seed, params, profiles, strategy }).spaceAt(0);
     const search = new ToleranceSearch(space, { ...plan, subject, readsWallClock: readers.nodes.length > 0 });
     const run = new ToleranceRun(search, pool, limit);
-    restoreSignals = handleSignals(run, terminal);
+    restoreSignals = handleSignals(run, terminal, args.superseded);
     const name = `${searchName(plan)}-tolerances`;
     const files = new ResultFiles(join(out, `${name}.search.json`), one);
     const soFar = (isOver: boolean): SearchFile => ({

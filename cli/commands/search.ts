@@ -45,7 +45,7 @@ import {
 } from '../../harness/search/plan-search.ts';
 import { readSavedRepros } from '../../harness/search/saved-repros.ts';
 import { MAX_WARNINGS } from '../../harness/search/run-observer.ts';
-import { shareOf, type SearchPlan } from '../../harness/search/search-plan.ts';
+import { shareOf, type SavedRepro, type SearchPlan } from '../../harness/search/search-plan.ts';
 import { runsPrograms, type LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { SearchRun, type Observer } from '../search/coordinator/search-run.ts';
 import { ResultFiles, runCommand, type KeptFinding } from '../../harness/search/result-files.ts';
@@ -59,11 +59,15 @@ import { parseWallTime } from '../../harness/host/parse-values.ts';
 import { oneScenario } from '../args/one-scenario.ts';
 import { printSearchCaveats } from '../experiment/scenario-warnings.ts';
 import type { PlanWithWorkers } from '../search/base/workers.ts';
+import { AROUND_REPRO, lastFailure, retryFailure } from '../search/watch/last-failure.ts';
 import { CALLER } from '../host/caller.ts';
 import { optionName } from '../../harness/host/option-names.ts';
 import { searchFileOf, type SearchEnd } from '../../harness/search/search-results.ts';
 
-type Arguments = SearchArguments & Pick<Outputs, 'reporters' | 'onEnd'>;
+interface Arguments extends SearchArguments, Pick<Outputs, 'reporters' | 'onEnd'> {
+  /** Set if the scenario is known to fail. A search that finds nothing then reports nothing, and runs this instead. */
+  readonly insteadOfPass?: () => Promise<ExitCode>;
+}
 
 export async function searchScenario(
   options: SearchArguments,
@@ -113,6 +117,8 @@ export async function searchLoaded(one: LoadedScenario, args: Arguments, termina
     const scenario = isBuilt && runsPrograms(one) ? asValidated(one.scenario) : one.scenario;
     const loaded = { one: { ...one, scenario }, params, limit };
     if (args.tolerances) return await measureTolerances(args, loaded, first, terminal);
+    const last = args.watchedSince === undefined || args.from ? undefined : lastFailure(one, args, args.watchedSince);
+    if (last !== undefined) return await searchAfterRetry(last, loaded, first, args, terminal);
     const from = args.from && readSavedRepros(args, loaded.one, given, terminal.err);
     const plan = from ? planAround(from, args, loaded) : planOf(args, loaded);
     if (skipsExperiments(args) && canExperiment(scenario, params))
@@ -124,14 +130,28 @@ export async function searchLoaded(one: LoadedScenario, args: Arguments, termina
       (from === undefined || plan.hasExperiments === true) &&
       (await (await import('../search/coordinator/first-run.ts')).runFirst(plan, first, args.out, terminal));
     if (args.fleet) await first.end();
-    return await searchFaults(
-      { ...plan, ...explored, workersFor: (setting) => new SearchPool(setting, plan.jobs, first) },
-      args,
-      terminal,
-    );
+    const workersFor: PlanWithWorkers['workersFor'] = (setting) => new SearchPool(setting, plan.jobs, first);
+    const exitCode = await searchFaults({ ...plan, ...explored, workersFor }, args, terminal);
+    return exitCode ?? (await (args.insteadOfPass as () => Promise<ExitCode>)());
   } finally {
     await first.end();
   }
+}
+
+/** The search loads the scenario again, so that its result is that of a command without `--watch`. */
+async function searchAfterRetry(
+  last: SavedRepro,
+  loaded: Pick<SearchPlan, 'one' | 'limit'>,
+  built: SearchPool,
+  args: Arguments,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const stillFails = await retryFailure(last, loaded, built, args, terminal);
+  if (args.superseded?.aborted) return ExitCode.interrupted;
+  const plain = { ...args, watchedSince: undefined };
+  const around = { ...plain, ...AROUND_REPRO, from: [last.path] };
+  const insteadOfPass = (): Promise<ExitCode> => searchLoaded(loaded.one, around, terminal);
+  return searchLoaded(loaded.one, { ...plain, ...(stillFails && { insteadOfPass }) }, terminal);
 }
 
 /** @throws Exit if an option would choose other schedules, or distribute them. */
@@ -145,7 +165,12 @@ function rejectOtherSources({ order, profile, strategy, shard, fleet, resume }: 
     );
 }
 
-async function searchFaults(given: PlanWithWorkers, args: Arguments, terminal: Terminal): Promise<ExitCode> {
+/** Returns undefined if `insteadOfPass` applies. */
+async function searchFaults(
+  given: PlanWithWorkers,
+  args: Arguments,
+  terminal: Terminal,
+): Promise<ExitCode | undefined> {
   checkWritable(args.out, optionName(args, 'out'));
   const { pages, verbose, reporters, onEnd } = args;
   const path = join(args.out, fileName(given));
@@ -184,9 +209,11 @@ async function searchFaults(given: PlanWithWorkers, args: Arguments, terminal: T
     if (lacksTargets(plan, search.subject))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     if (earlier !== undefined) await search.resume(earlier);
-    restoreSignals = handleSignals(search, terminal);
+    restoreSignals = handleSignals(search, terminal, args.superseded);
     const { determinism, broken } = await searchThrough(search, args, terminal);
+    if (args.superseded?.aborted) return ExitCode.interrupted;
     const isOver = broken === undefined && !search.interrupted;
+    if (isOver && args.insteadOfPass && search.summary.findings.length === 0) return undefined;
     const warm = broken === undefined ? warmWorkers(search, plan) : undefined;
     // Release the workers first, so that other searches can use them while the reports are written.
     if (warm === undefined) await search.end();
@@ -243,7 +270,7 @@ const warmWorkers = ({ workers: pool }: SearchRun, { one, limit }: SearchPlan): 
 
 /**
  * Returns the plan for a resumed search. If the default number of schedules has run, it adds that many again. A search that
- * has stopped early continues to its end.
+ * has stopped early or at its limit of events continues to its end.
  */
 function extended(plan: SearchPlan, earlier: Checkpoint, args: Arguments): SearchPlan {
   const { schedules: done, parts, unexamined, stoppedEarly } = earlier;
@@ -254,8 +281,9 @@ function extended(plan: SearchPlan, earlier: Checkpoint, args: Arguments): Searc
   const stopsEarly = plan.stopsEarly === true && earlier.stopsEarly === true && isUnfinished;
   const least = wasInterrupted || unexamined > 0 ? done : done + 1;
   if (args.schedules === undefined) while (shareOf(plan.shard, schedules) < least) schedules += DEFAULT_SCHEDULES;
+  const maxEvents = wasInterrupted && earlier.events < (plan.maxEvents ?? 0) ? plan.maxEvents : undefined;
   if (shareOf(plan.shard, schedules) >= done)
-    return { ...plan, schedules, stopsEarly, countsEvents: stopsEarly && plan.countsEvents };
+    return { ...plan, schedules, maxEvents, stopsEarly, countsEvents: stopsEarly && plan.countsEvents };
   throw new ConfigError('--schedules', schedules, `a total that includes the ${done} schedules that have run`);
 }
 

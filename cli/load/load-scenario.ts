@@ -301,6 +301,7 @@ async function bundleOf(
       (error as { errors?: { text: string; location?: { file: string; line: number; column: number } | null }[] })
         .errors ?? [];
     const at = first?.location;
+    if (at) noteUsedFiles([resolve(dirname(file), at.file)]);
     const place = at ? `${resolve(dirname(file), at.file)}:${at.line}:${at.column + 1}` : file;
     throw new Exit(ExitCode.usage, `${place}: ${withModuleAdvice(first?.text ?? (error as Error).message)}`);
   }

@@ -1,12 +1,11 @@
 /** Caches loaded scenario files. A file is reloaded when its content or that of any import changes. */
-import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { recompiledBy } from '../../sim/async/node-file.ts';
 import { topologyOf } from '../../sim/index.ts';
 import { usesAsyncNodes } from '../load/entry-points.ts';
 import { loadFile } from '../load/load-scenario.ts';
 import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
+import { digestAt, digestOf, SLACK_MS, UNSURE } from './file-digests.ts';
 
 export interface CachedFile {
   /** The scenarios. They are the same objects as before if nothing has changed. */
@@ -22,12 +21,7 @@ interface Known extends CachedFile {
   readonly digests: ReadonlyMap<string, string>;
 }
 
-/** The tolerance for file system timestamps that lag behind the clock, in milliseconds. */
-const SLACK_MS = 20;
 const MAX_TRIES = 5;
-
-/** The placeholder digest of a file that was modified while it was read. */
-const UNSURE = 'unsure';
 
 export class ScenarioCache {
   readonly #known = new Map<string, Known>();
@@ -49,9 +43,9 @@ export class ScenarioCache {
   }
 
   async #read(path: string, before: Known | undefined): Promise<Known> {
-    const began = Date.now() - SLACK_MS;
+    const began = Date.now();
     const digests = (inputs: readonly string[]): Map<string, string> =>
-      new Map(inputs.map((input) => [input, modifiedSince(input, began) ? UNSURE : digestOf(input)]));
+      new Map(inputs.map((input) => [input, digestAt(input, began)]));
     try {
       const loaded = await loadFile(path);
       const inputs = [...(loaded[0]?.inputs ?? [resolve(path)]), ...nodeFilesOf(loaded)];
@@ -68,14 +62,3 @@ const nodeFilesOf = (loaded: readonly LoadedScenario[]): string[] =>
   recompiledBy(() => {
     for (const { scenario, bundle = '' } of loaded) if (usesAsyncNodes(bundle)) topologyOf(scenario);
   });
-
-function digestOf(file: string): string {
-  try {
-    return createHash('sha256').update(readFileSync(file)).digest('hex');
-  } catch {
-    return 'gone';
-  }
-}
-
-const modifiedSince = (file: string, instant: number): boolean =>
-  (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0) > instant;

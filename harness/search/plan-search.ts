@@ -13,7 +13,7 @@ import { NO_FAULTS } from '../../sim/faults/nemesis/profiles.ts';
 import { defaultBudget, hasPrograms } from '../../sim/search/trials/shrink-budget.ts';
 import { minimiseRunsFrom, requireInteger, seedFrom, timeFrom } from '../host/parse-values.ts';
 import { shareOf, type SavedRepro, type SearchPlan, type Shard } from './search-plan.ts';
-import { runsPrograms } from '../load/loaded-scenario.ts';
+import { isDesign, runsPrograms } from '../load/loaded-scenario.ts';
 import { nameOfSearch } from '../pages/file-names.ts';
 import { changedParams } from '../load/command-text.ts';
 import { readKnownFindings } from '../load/known-file.ts';
@@ -38,6 +38,8 @@ export interface PlanArguments extends Caller {
 }
 
 export const DEFAULT_SCHEDULES = 1_000;
+/** The events of a design's default search. They take about 100 processor seconds. */
+const DESIGN_EVENTS = 8_000_000;
 /** The default time limit of a search of programs, which suits a pull request. */
 const PROGRAMS_TIME = '5m';
 /** The default number of schedules for each repro of `--from`. */
@@ -93,8 +95,9 @@ export function planOf(
   const hasExperiments = !skipsExperiments(args) && canExperiment(one.scenario, params);
   if (schedules === 0 && !hasExperiments)
     throw nothingToRun(args, `${one.scenario.name} has none: they need programs with a load of HTTP sessions`);
-  // A shard cannot know what the others have found.
-  const stopsEarly = isUnsized && args.time === undefined && !args.bail && shard.of === 1;
+  // A shard cannot know what the others have run or found.
+  const choosesSize = isUnsized && args.time === undefined && shard.of === 1;
+  const stopsEarly = choosesSize && !args.bail;
   return {
     one,
     seed: seedFrom(seed),
@@ -108,6 +111,7 @@ export function planOf(
     jobs: jobsFrom(args.jobs, hasExperiments ? Infinity : shareOf(shard, schedules)),
     bail: args.bail,
     stopsEarly,
+    maxEvents: choosesSize && isDesign(one) ? DESIGN_EVENTS : undefined,
     known: args.known === false ? undefined : readKnownFindings(one, topology.nodes),
     needsDigests: args.checkDeterminism,
     countsEvents: stopsEarly && args.budget === undefined,

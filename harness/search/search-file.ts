@@ -92,6 +92,7 @@ const schema = v.looseObject({
   scheduleReruns: v.optional(count),
   runsByPurpose,
   stoppedEarly: v.optional(v.literal(true)),
+  reachedEventLimit: v.optional(v.literal(true)),
   sinceNewFailure: v.optional(v.object({ schedules: count, events: count })),
   findings: v.array(finding),
   known: v.optional(knownSummary),

@@ -23,7 +23,8 @@ export interface SavedRepro {
   readonly hasSameScenario: boolean;
 }
 
-export interface SearchPlan extends Pick<CoordinatorOptions, 'bail' | 'stopsEarly' | 'known'>, InvestigationBudget {
+export interface SearchPlan
+  extends Pick<CoordinatorOptions, 'bail' | 'stopsEarly' | 'maxEvents' | 'known'>, InvestigationBudget {
   readonly one: LoadedScenario;
   readonly seed: string;
   /** The parameters, as `readParams` returns them. */

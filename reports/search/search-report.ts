@@ -2,6 +2,7 @@
 import { counted, grouped } from '../../explain/base/quantity.ts';
 import { isGapOfPrograms } from '../../sim/base/diagnostics/of-programs.ts';
 import { warningKey } from '../../sim/base/diagnostics/warning.ts';
+import { quoted } from '../../sim/base/shell-quote.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
 import type { SearchSummary } from '../../sim/search/results/summary.ts';
 import {
@@ -211,6 +212,16 @@ function failureBlocks(
   ];
 }
 
+/** Says what the limit of events has cut from a design's default search, and how to run it. */
+function eventLimitText({ summary, extent, isForTest }: SearchEntry): string | undefined {
+  const planned = extent?.planned;
+  if (!summary.reachedEventLimit || planned === undefined) return undefined;
+  const remedy = isForTest
+    ? `set schedules: ${planned}`
+    : `repeat the command with --seed ${quoted(summary.seed)} --resume`;
+  return `the default search ends after ${counted(summary.events, 'event')}; for the other ${counted(planned - summary.schedules, 'schedule')}, ${remedy}`;
+}
+
 /** Lists what a search has not checked. For a pass or an early stop, the terminal sums up the checks in one line. */
 function gapBlocks(summary: SearchSummary, status: ReportStatus): readonly Block[] {
   const reasons = noVerdictBlocks(undecidedReasons(summary));
@@ -275,6 +286,7 @@ function totalSections(entry: SearchEntry, outline: Outline, checks: readonly Ch
     joinedBlock('never reached', summary.gaps.sometimes),
     listBlock('SLOs judged', sloLimitTexts(summary)),
     listBlock('assumed', assumptionsText(summary)),
+    listBlock('limit', eventLimitText(entry)),
     searchGapBlock(outline),
     ...gapBlocks(summary, status),
   ];

@@ -24,8 +24,15 @@ export interface CoordinatorOptions extends Pick<FindingsOptions, 'nodes' | 'min
   readonly bail?: boolean | undefined;
   /** Whether a failed search ends once it finds nothing new, and spends little on further triggers. */
   readonly stopsEarly?: boolean | undefined;
+  /** The search ends once its schedules have this many events together, but not before its single failures and `MIN_SCHEDULES` more. */
+  readonly maxEvents?: number | undefined;
+  /** The number of schedules within which the search tries each single failure. */
+  readonly singlesEnd?: number;
   readonly known?: KnownSummary | undefined;
 }
+
+/** Each source of schedules has had several turns by then. */
+const MIN_SCHEDULES = 48;
 
 /** Returns the `secondary` checks of a search. */
 export const secondaryChecksOf = ({ scenario, params, nemesis }: SearchSpace): readonly string[] =>
@@ -85,7 +92,14 @@ export class Coordinator {
 
   /** The number of schedules that the search will run, as far as that is known. */
   get planned(): number {
+    if (this.isAtEventLimit) return this.tally.schedules;
     return Math.min(this.options.count, this.options.stopsEarly ? this.earlyStop.end : Infinity);
+  }
+
+  private get isAtEventLimit(): boolean {
+    const { count, maxEvents = Infinity, singlesEnd = 0 } = this.options;
+    const { schedules, events } = this.tally;
+    return events >= maxEvents && schedules >= singlesEnd + MIN_SCHEDULES && schedules < count;
   }
 
   /** The number of schedules that can still be handed out. */
@@ -115,7 +129,7 @@ export class Coordinator {
       this.tally.add(outcome);
       const failed = this.findings.add(outcome);
       if (failed !== undefined) this.addFailure(failed, this.tally.schedules);
-      if (this.options.stopsEarly && this.tally.schedules >= this.planned) this.complete();
+      if (this.isAtEventLimit || (this.options.stopsEarly && this.tally.schedules >= this.planned)) this.complete();
       processed.push({ outcome, failed });
     }
     return processed;
@@ -155,10 +169,11 @@ export class Coordinator {
   /** Returns the summary so far. */
   summary(subject: SearchSubject): SearchSummary {
     const { count, stopsEarly } = this.options;
+    const isShort = this.tally.schedules >= this.planned && this.planned < count;
     const sinceNewFailure = stopsEarly ? this.earlyStop.sinceNews : undefined;
     return {
       ...this.tally.summary(subject, this.findings),
-      ...(this.tally.schedules >= this.planned && this.planned < count && { stoppedEarly: true }),
+      ...(this.isAtEventLimit ? { reachedEventLimit: true } : isShort && { stoppedEarly: true }),
       ...(sinceNewFailure && { sinceNewFailure }),
     };
   }

@@ -73,6 +73,27 @@ function finishInParallel({ outcomeAt, answerTo, start }, workers, pick) {
 
 const summaryOf = (script, options) => finish(system(script, options)).summary(SUBJECT);
 
+describe('a search with a limit of events', () => {
+  const LIMITED = { maxEvents: 100_000 };
+
+  test.each([
+    ['at the limit', 1_000, {}, 100],
+    ['at the limit, also if it may not stop early', 1_000, { stopsEarly: false, bail: true }, 100],
+    ['after 48 schedules, however long they are', 50_000, {}, 48],
+    ['only after its single failures', 50_000, { singlesEnd: 60 }, 108],
+  ])('ends %s, with any number of workers', (_, events, options, schedules) => {
+    const limited = system(() => ({ events }), { ...LIMITED, ...options });
+    const summary = finish(limited).summary(SUBJECT);
+    expect([summary.schedules, summary.reachedEventLimit, summary.stoppedEarly]).toEqual([schedules, true, undefined]);
+    expect(finishInParallel(limited, 4, (count) => count - 1).summary(SUBJECT)).toEqual(summary);
+  });
+
+  test.each([99, 100])('runs all schedules of %i events, and says nothing of the limit', (events) => {
+    const { schedules, reachedEventLimit } = summaryOf(() => ({ events }), LIMITED);
+    expect([schedules, reachedEventLimit]).toEqual([1000, undefined]);
+  });
+});
+
 describe('a search without a budget', () => {
   const failing = (news, events) => (index) => ({ events, ...news[index] });
   const a = { violated: ['a'] };

@@ -10,16 +10,18 @@ export interface Interruptible extends InProgress {
 }
 
 /** The signals for Ctrl-C, for termination by a CI system or `timeout`, and for a closed terminal. */
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+export const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Signals this close together count as one: `timeout`, npm and shells signal both the process and its group. */
 const SAME_MS = 500;
 
 /**
- * Makes the first signal stop the search and keep its findings, and the second exit immediately. Returns the function that
- * restores the default.
+ * Makes the first signal stop the search and keep its findings, and the second exit immediately. `superseded` stops it too.
+ * Returns the function that restores the default.
  */
-export function handleSignals(search: Interruptible, terminal: Terminal): () => void {
+export function handleSignals(search: Interruptible, terminal: Terminal, superseded?: AbortSignal): () => void {
+  if (superseded?.aborted) search.interrupt();
+  superseded?.addEventListener('abort', () => search.interrupt());
   let first: number | undefined;
   const interrupt = (): void => {
     const now = performance.now();

@@ -36,7 +36,7 @@ import type { Workers } from '../base/workers.ts';
 
 type Waiter = (thread: WatchedThread | undefined) => void;
 
-/** The threads of earlier searches, which have optimised the simulator's code. Only a process for tests keeps any. */
+/** The threads of earlier searches, which have optimised the simulator's code. Only a process that is reused keeps any. */
 const spares = new Set<WatchedThread>();
 
 function takeSpare(): WatchedThread | undefined {

@@ -104,6 +104,7 @@ export class SearchRun implements Interruptible {
       nodes: topologyOf(scenario, params).nodes,
       objectives: this.objectives,
       secondary: this.secondary,
+      singlesEnd: this.mixed.spaceAt(0).singlesEnd,
       minimised: plan.minimiseRuns > 0,
       count: shareOf(shard, plan.schedules),
       from: shard.number - 1,
@@ -305,7 +306,9 @@ export class SearchRun implements Interruptible {
     const bail = this.plan.bail ? { secondary: this.secondary } : undefined;
     try {
       const { outcomes, took, uses, warnings = [] } = await this.workers.schedules(indices, again, timeout, { bail });
-      if (Object.keys(uses ?? {}).some((name) => !Object.hasOwn(this.uses, name)) || this.probes.size === 0)
+      const hasNewUses = Object.keys(uses ?? {}).some((name) => !Object.hasOwn(this.uses, name));
+      if (hasNewUses) noteUsedFiles(filesOf(this.plan.one, uses));
+      if (hasNewUses || this.probes.size === 0)
         for (const { index, events } of outcomes) this.probes.set(index, events);
       Object.assign(this.uses, uses);
       for (const warning of warnings) this.observer.warn(warning);

@@ -230,6 +230,8 @@ export interface SearchSummary {
   readonly runsByPurpose?: RunCounts;
   /** Set if the search has ended before its default number of schedules, because it had failed and found nothing new. */
   readonly stoppedEarly?: true;
+  /** Set if the default search of a design has ended before its number of schedules, at its limit of events. */
+  readonly reachedEventLimit?: true;
   /** The schedules after the last new kind of failure, and their events. Only a failed search that may stop early has it. */
   readonly sinceNewFailure?: { readonly schedules: number; readonly events: number };
   /**

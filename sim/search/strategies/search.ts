@@ -194,6 +194,11 @@ export class SearchSpace {
     return withExtension(seed, added === 0 ? extension : { by: (extension?.by ?? 0) + added, hasLoad: true });
   }
 
+  /** The number of schedules within which the search tries each single failure. */
+  get singlesEnd(): number {
+    return this.strategy === 'alternate' ? 2 * this.#singles.length : 0;
+  }
+
   /** Returns the faults of a single failure, or of a random schedule that is stretched to outlast a wait. */
   #stretchedAt(index: number): Stretched | undefined {
     const { source, k } = this.turnAt(index);
