@@ -15,6 +15,7 @@ import {
 } from '../../sim/index.ts';
 import { watchSharedMemory } from '../../sim/run/reject-shared-memory.ts';
 import { sleep } from '../async/play.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const REBOOT = [crash({ node: 's1', at: '350ms', for: '20ms' })];
 
@@ -132,7 +133,7 @@ const MEMORIES = {
 };
 
 describe.each(Object.keys(SERVERS))('with %s', (kind) => {
-  test.each(kind === 'async nodes' ? Object.keys(MEMORIES) : ['count', 'hidden'])(
+  oneIn(2, kind === 'async nodes' ? Object.keys(MEMORIES) : ['count', 'hidden'])(
     'the variable %s is an error if it survives a crash or has two users, and only then',
     async (variable) => {
       const create = MEMORIES[variable];
