@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { TUTORIALS } from '../../cli/project/tutorials.ts';
 import { temporaryFolder } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 import { attempt, command, pack } from './commands.ts';
 import { ASYNC_NODE, asyncTest, COUNTER, counterTest, awaitingTest, forgetfulTest } from './runner-files.ts';
 import { codeIn } from '../guides/markdown.ts';
@@ -223,7 +224,6 @@ test('the test of the README finds the bug under default ts-jest, and passes wit
 const USES_OF_RESULT = `import { rejects } from 'node:assert';
 import { inOwnTurn, type Scenario } from 'orrery';
 import { assertHolds } from 'orrery/test';
-import { oneIn } from '../support/one-in.ts';
 declare const scenario: Scenario;
 declare const either: Scenario | string;
 test('object', () => assertHolds(scenario));
