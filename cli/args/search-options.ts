@@ -144,10 +144,10 @@ const scenarioFirst = <T>(command: Argv<T>) =>
       describe:
         'Scenario name, scenario file (.yaml, .ts, .js) or Compose file. file.ts#name selects one scenario in a file',
     })
-    .group(['seed', 'time', 'schedules', 'bail', 'watch', 'strict'], 'Usual options:')
+    .group(['seed', 'time', 'schedules', 'bail', 'strict'], 'Usual options:')
     .group(['from', 'profile', 'strategy', 'tolerances', 'param'], 'Search space:')
     .group(['known', 'shrink', 'budget', 'futures', 'check-determinism'], 'Findings:')
-    .group(['jobs', 'timeout', 'resume', 'shard', 'fleet'], 'Execution:')
+    .group(['watch', 'jobs', 'timeout', 'resume', 'shard', 'fleet'], 'Execution:')
     .group(['out', 'pages', 'reporter', 'verbose', 'json'], 'Output:');
 
 /** Adds the options that size the search and distribute it. */

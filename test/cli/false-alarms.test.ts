@@ -48,7 +48,7 @@ test('a late append of an old term loses no write @slow', () => {
   expect(runOrrery(['run', fixture('majority-stale-append.yaml')], { cwd: newFolder() }).status).toBe(0);
 });
 
-test('the line that a finding suggests removes the faults that never heal @slow', () => {
+test('the line that a finding suggests removes the faults that never heal @slow @long', () => {
   const design = `question: Does the store recover?
 duration: 10s
 components:

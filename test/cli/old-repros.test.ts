@@ -103,7 +103,7 @@ describe('the repro of another release, which no longer fails, @slow', () => {
     expect(outcomeOf(REPLAY)).toEqual([5, 'passed', ['old-repro']]);
   });
 
-  test('takes another value of a parameter for a change, and the same value for none', async () => {
+  test('takes another value of a parameter for a change, and the same value for none @long', async () => {
     const { outcomeOf } = await project(BROKEN, BROKEN);
     expect(outcomeOf(`${RUN} -p waits=true`)).toEqual([0, 'passed', ['old-repro']]);
     expect(outcomeOf(`${SEARCH} -p waits=true`)).toEqual([0, 'passed', ['old-repro']]);

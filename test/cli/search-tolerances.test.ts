@@ -50,7 +50,7 @@ test.each([
 });
 
 describe('a measurement of tolerances @slow', () => {
-  test('finds each tolerance with a repro of that amount, for any number of workers', async () => {
+  test('finds each tolerance with a repro of that amount', async () => {
     const { code, json, kinds, base } = await measure(HEARTBEAT, '--jobs=1');
     expect([code, json.report.status, json.report.findings]).toEqual([0, 'passed', []]);
     expect(kinds.skew.failed.amount).toBeGreaterThanOrEqual(499_000);
@@ -66,7 +66,10 @@ describe('a measurement of tolerances @slow', () => {
       expect([replayed.replay.outcome, replayed.report.findings[0].check]).toEqual(['identical', failed.check]);
     }
     expect(readFileSync(`${base}.search.html`, 'utf8').match(/<svg class="scale"/g)).toHaveLength(4);
-    expect((await measure(HEARTBEAT, '--jobs=3')).json).toEqual(json);
+  });
+
+  test('has the same result for any number of workers @long', async () => {
+    expect((await measure(HEARTBEAT, '--jobs=3')).json).toEqual((await measure(HEARTBEAT, '--jobs=1')).json);
   });
 
   oneIn(2, [
@@ -132,7 +135,7 @@ describe('a measurement of tolerances @slow', () => {
     expect(json.report.untested).toContainEqual(expect.objectContaining({ code: reason }));
   });
 
-  test.each([
+  oneIn(2, [
     ['decides if it is the only check', '', true],
     ['is ignored beside another check', ', messages: never lost', false],
   ])('the SLO of a design %s', async (_, other, fails) => {

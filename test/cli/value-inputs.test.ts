@@ -73,7 +73,7 @@ test('the mark of one scenario does not reach the next one @slow', () => {
   expect(stdout).toMatch(/# pass 3\n# fail 0/);
 });
 
-test('the bundled async scenarios run alike in another zone and locale @slow', () => {
+test('the bundled async scenarios run alike in another zone and locale @slow @long', () => {
   const digests = (env) => digestsOf(orrery('run --json async-*', env));
   const inUtc = digests({ TZ: 'UTC', LANG: 'C', LC_ALL: 'C' });
   expect(inUtc.length).toBeGreaterThan(2);

@@ -50,7 +50,7 @@ const statementsOf = (files) =>
     })
     .sort();
 
-test('five systems of the corpus @slow', () => {
+test('five systems of the corpus @slow @long', () => {
   const names = [
     'async/raft',
     'async/durable-queue',

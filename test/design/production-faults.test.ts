@@ -143,7 +143,7 @@ checks: [recovery: within 3s]`;
     expect(run(scenarioFrom(text)).status).toBe(status);
   });
 
-  test('leaves `exactly once` undecided while its group exceeds the poll interval @slow', () => {
+  test('leaves `exactly once` undecided while its group exceeds the poll interval @slow @long', () => {
     const [verdict] = simulate('stuck-group', { seed: 'r3' }).verdicts;
     expect([verdict.status, verdict.risks.map(({ cause }) => cause)]).toEqual(['undecided', ['poll-interval']]);
     expect(statusOf('stuck-group', ['interval: 5m', 'interval: 8m'], ['6/h', '4/h'])).toBe('held');

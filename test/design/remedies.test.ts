@@ -212,7 +212,7 @@ checks: { availability: 99.9%${checks} }`;
   });
 });
 
-test('a bulkhead is first, and threads that a slower dependency would exhaust are not shown @slow', () => {
+test('a bulkhead is first, and threads that a slower dependency would exhaust are not shown @slow @long', () => {
   const params = remediesOfFixture('more-threads').map(({ param }) => param);
   expect([params[0], params.includes('web.threads')]).toEqual(['web.endpoints.pay.psp.bulkhead', false]);
 });

@@ -76,7 +76,7 @@ describe('with a file as its set-up @slow', () => {
     expect(runOrrery(['search', FILE, '--from', join(cwd, repro), '--schedules=20'], { cwd: fixed }).status).toBe(0);
   });
 
-  test('a known finding is accepted', () => {
+  test('a known finding is accepted @long', () => {
     const other = projectOf(MAIN);
     const first = searchIn(other, `${FILE} --schedules 20 --verbose`);
     const entries = first.stdout.match(/- \{ scenario: .*/g).map((line) => line.replace('""', 'it is reported'));

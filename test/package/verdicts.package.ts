@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { temporaryFolder } from '../support/folders.ts';
 import { attempt, command, pack } from './commands.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const scratch = temporaryFolder('verdicts');
 const PACKAGES = ['@babel/plugin-transform-modules-commonjs@7', 'fast-check@4', 'jest@30', 'vitest@5'];
@@ -40,8 +41,7 @@ test('the command gives the verdicts of the table', () => {
 const TESTS = readFileSync('test/fixtures/verdict-table/entry-points.js', 'utf8');
 const BABEL = { 'babel.config.json': { plugins: ['@babel/plugin-transform-modules-commonjs'] } };
 
-test.each([
-  ['node --test', "import { test } from 'node:test';", {}, [process.execPath, '--test']],
+oneIn(2, [
   // The preset makes the order of the imports irrelevant.
   [
     'Jest',
@@ -49,6 +49,7 @@ test.each([
     { ...BABEL, 'package.json': { jest: { preset: 'orrery' } } },
     [bin('jest'), '--testTimeout=300000'],
   ],
+  ['node --test', "import { test } from 'node:test';", {}, [process.execPath, '--test']],
   ['Vitest', "import { test } from 'vitest';", {}, [bin('vitest'), 'run', '--testTimeout=0']],
 ])('%s gives the verdicts of the table, from every entry point', (name, header, files, words) => {
   const folder = project(name.replaceAll(/\W/g, ''), { 'table.test.js': `${header}\n${TESTS}`, ...files });

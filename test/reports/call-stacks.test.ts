@@ -195,7 +195,7 @@ test('a tab that goes offline and online has a step for each, with its listener,
   expect(last.text).toContain('ann.isPolling = false');
 });
 
-test('the class starter marks the line that wrote the stale value, after the invalidation that came too early @slow', () => {
+test('the class starter marks the line that wrote the stale value, after the invalidation that came too early @slow @long', () => {
   const { stdout, lineOf: at } = runStarter('class', project);
   expect(stdout.match(/> \d+(?= \|)/g)).toEqual([`> ${at('cache.ts', 'entries.set')}`]);
   const [invalidation, fill] = ['entries.delete', 'entries.set'].map((code) =>

@@ -42,7 +42,7 @@ test('an admitted request is not described as an empty read @slow', () => {
   expect(finding.message).not.toMatch(/\dus\b/);
 });
 
-test('a stale absence shows the refill and the hit, both after the write', () => {
+test('a stale absence shows the refill and the hit, both after the write @long', () => {
   const steps = stepsOf(design('stale-refill'));
   const written = steps.find(({ text }) => text.includes('acknowledges write')).at;
   const ofCache = steps.filter(({ node, text }) => node === 'hot' && text.includes('missing'));

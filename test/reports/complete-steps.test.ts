@@ -97,7 +97,7 @@ test('a stuck system shows its last progress, its loop, and the values at the de
   });
 });
 
-test('a step names its own handler, beside a simultaneous message and a journal @slow', async () => {
+test('a step names its own handler, beside a simultaneous message and a journal @slow @long', async () => {
   const steps = await foundSteps('late-end');
   expect(
     steps.find(({ changes }) => changes?.some((text) => /^fate\.t\d+a = (committed|aborted)$/.test(text))).code,

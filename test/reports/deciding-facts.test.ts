@@ -43,7 +43,7 @@ test('users who are sent to a distant edge get a hint, which fixes the design @s
 });
 
 describe('a violation follows the fault that it needs', () => {
-  test('after a cold start, and the step names the connection limit @slow', () => {
+  test('after a cold start, and the step names the connection limit @slow @long', () => {
     const result = runDesign(textOf('dated-before-its-fault'), { seed: 'i2', record: true });
     const steps = stepsOf(result);
     expect(steps[0].kind).toBe('fault');

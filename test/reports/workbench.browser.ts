@@ -166,7 +166,7 @@ components:
     await close();
   });
 
-  test('a gallery opens a design and is reached again with the back button, and links bypass it', async () => {
+  test('a gallery opens a design and is reached again with the back button, and links bypass it @long', async () => {
     const documents = [light, 'two-editors.yaml'].map((file) => readNamed(resolve(EXAMPLES, file)));
     const path = join(folder, 'gallery.html');
     writeFileSync(path, renderWorkbench(documents, { gallery: [{ title: 'Designs', documents }] }));

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { runOrrery } from '../support/command.ts';
 import { makeFolder } from '../support/folders.ts';
-import { oneIn } from '../support/one-in.ts';
 
 const folder = 'test/fixtures/protocols';
 
@@ -30,7 +29,7 @@ describe('the default search @slow', () => {
     expect(search(file, '--schedules=50')).toMatchObject({ status: 1, findings: [{ schedule: { length: 1 } }] });
   });
 
-  oneIn(2, ['zab.ts', 'ledger.ts'])('finds the bug of %s, and passes its fix', (file) => {
+  test.each(['zab.ts', 'ledger.ts'])('finds the bug of %s, and passes its fix @long', (file) => {
     const [{ schedule, index }] = search(file).findings;
     expect(schedule.length).toBeLessThanOrEqual(6);
     expect(search(file, '--param=fixed=true', `--schedules=${index + 1}`)).toMatchObject({

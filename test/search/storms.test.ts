@@ -75,7 +75,7 @@ describe('a storm', () => {
       expect(all.flat().filter(({ stays }) => stays)).toEqual([]);
   });
 
-  test('later leaves a node in a crash loop, unless the limits forbid that @slow', () => {
+  test('later leaves a node in a crash loop, unless the limits forbid that @slow @long', () => {
     const hasLoop = (limits) => {
       const space = spaceOf(peers({ nemesis: { limits } }), { profile: profileNamed('crashes') });
       const late = Array.from({ length: 200 }, (_, k) => space.trial(100 + k).faults);

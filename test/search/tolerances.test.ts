@@ -10,7 +10,6 @@ import { SearchSpace } from '../../sim/search/strategies/search.ts';
 import { withTiming } from '../../sim/search/strategies/stressed-timing.ts';
 import { ToleranceSearch } from '../../sim/search/tolerances.ts';
 import lease from '../fixtures/protocols/busy-lease.ts';
-import { oneIn } from '../support/one-in.ts';
 
 const CHECK = 'no write after the successor';
 const profile = profileNamed('mixed');
@@ -99,15 +98,15 @@ describe('the confirming search @slow', () => {
     expect(suggested).toBeLessThan(0.55 * assumed[0]);
   });
 
-  oneIn(2, [
+  test.each([
     ['keeps failing', Array(5).fill(pauseOf(2_000))],
     ['fails without that kind', [[]]],
-  ])('leaves no suggestion if it %s', async (_, schedules) => {
+  ])('leaves no suggestion if it %s @long', async (_, schedules) => {
     const { assumed, failed, suggested } = await measure(schedules);
     expect([assumed.length, failed.check, suggested]).toEqual([schedules.length, CHECK, undefined]);
   });
 
-  test('continues the measurement from a milder failure', async () => {
+  test('continues the measurement from a milder failure @long', async () => {
     const { assumed, failed, suggested } = await measure([pauseOf(125_000)], 1_000_000);
     expect(assumed[0]).toBeGreaterThan(125_000);
     expect(failed.amount).toBeLessThanOrEqual(125_000);

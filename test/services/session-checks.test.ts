@@ -37,9 +37,9 @@ const orphansOf = ({ lines }) =>
 const crash = (node, length = '4s') => ({ kind: 'crash', node, at: '10s', for: length });
 const OUTAGE = { faults: [crash('db')] };
 
-test.each([
-  ['one-client', OUTAGE, 'broken route', 'list', /GET \/orders/],
+oneIn(2, [
   ['early', OUTAGE, 'lost resource', 'note', /POST \/notes/],
+  ['one-client', OUTAGE, 'broken route', 'list', /GET \/orders/],
   ['throws', { duration: '5s' }, 'server error', 'throws', /GET \/orders/],
   ['racy', { duplicates: 1 }, 'server error', 'user', /twice at once/],
 ])('finds the bug "%s" and its line @slow', async (flags, options, kind, mark, message) => {

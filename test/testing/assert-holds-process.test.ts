@@ -118,7 +118,7 @@ describe('successive searches of files @slow', () => {
     expect(second).not.toBe(first);
   });
 
-  test('write the search file of the command, whatever has been searched before', () => {
+  test('write the search file of the command, whatever has been searched before @long', () => {
     const cache = 'bench/classes/cache.ts';
     const fileIn = (out) => readFileSync(join(folder, out, 'cache-4.search.json'), 'utf8');
     const flags = ['--seed=4', '--jobs=1', '--bail', `--out=${join(folder, 'cold')}`];

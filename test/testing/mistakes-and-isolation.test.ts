@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolders } from '../support/folders.ts';
+import { oneIn } from '../support/one-in.ts';
 
 const newFolder = temporaryFolders('isolation');
 
@@ -97,7 +98,7 @@ test('a clock that a module has saved is simulated or an error, by the order of 
 const NODE = "world.node('a', { actor: { role: 'r', init: () => ({}) } });";
 const FINAL_LOOP = "checks: () => [finalState('it ends', () => { for (;;); })], limits: { eventTimeout: '1s' },";
 
-test.each([
+oneIn(2, [
   ['build', { build: `${NODE} for (;;);` }, 5],
   ['faults', { build: NODE, fields: 'faults() { for (;;); },' }, 7],
   ['a final check', { build: NODE, fields: FINAL_LOOP }, 7],

@@ -55,7 +55,7 @@ const FRONT_END = "'https://app.example.com'";
 describe('the Origin header @slow', () => {
   const CHEER = ['POST /teams/{id}/cheer'];
 
-  test('is sent with writes', () => {
+  test('is sent with writes @long', () => {
     expect(search(projectOf('accounts/origin-required')).routes).toEqual(CHEER);
   }, 120_000);
 

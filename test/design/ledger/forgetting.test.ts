@@ -35,7 +35,7 @@ oneIn(2, [
   expect(auto.tallies !== undefined).toBe(isHarmless);
 });
 
-test.each(['availability >= 1%', 'writes never lost, messages never lost, effects exactly once'])(
+oneIn(2, ['availability >= 1%', 'writes never lost, messages never lost, effects exactly once'])(
   'with the checks [%s], the ledger keeps only a few finished requests @slow',
   (checks) => {
     const scenario = scenarioFrom(shop('', `checks: [${checks}]`, 30));

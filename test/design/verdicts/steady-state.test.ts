@@ -161,7 +161,7 @@ describe('an SLO with too few requests', () => {
     ]);
   });
 
-  test('is undecided if the longer run would be too large @slow', () => {
+  test('is undecided if the longer run would be too large @slow @long', () => {
     expect(noticedIn(resultOf('availability: 99.99999%', '0.000001%'))).toMatchObject([{ code: 'short-run' }]);
   });
 

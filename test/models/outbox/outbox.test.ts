@@ -15,6 +15,7 @@ import {
   twoPhaseLocking,
   workQueue,
 } from '../../../models/index.ts';
+import { oneIn } from '../../support/one-in.ts';
 
 /** A check that captures the states of the nodes at the end of the run. */
 const statesAtEnd = () => {
@@ -206,7 +207,7 @@ const repeating = (count, delay) =>
 describe('[C3a] an inbox whose ids expire', () => {
   // This is SQS's 5-minute deduplication window W, a hundred times as fast. A duplicate with an exponential delay of
   // mean m takes effect again with probability e^(-W/m).
-  test.each([
+  oneIn(2, [
     [ms(1_200), 0.0821],
     [ms(3_000), 0.3679],
   ])('lets through duplicates that arrive after the window, mean delay %d µs @slow', (mean, share) => {
