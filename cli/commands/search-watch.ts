@@ -48,7 +48,10 @@ export async function watchSearch(args: SearchArguments, { argv, terminal }: Cal
 function rejectLongSearches({ fleet, resume, shard }: SearchArguments): void {
   const [name] = Object.entries({ fleet, resume, shard: shard !== '1/1' }).find(([, isGiven]) => isGiven) ?? [];
   if (name !== undefined)
-    throw new Exit(ExitCode.usage, `--${name} cannot be combined with --watch, which starts again after each edit`);
+    throw new Exit(
+      ExitCode.usage,
+      `--${name} cannot be combined with --watch, which starts again after each edit. Omit --watch`,
+    );
 }
 
 /** Resolves a name to its file once, because the project's list of scenarios would not follow the edits. */

@@ -117,7 +117,8 @@ export async function searchLoaded(one: LoadedScenario, args: Arguments, termina
     const scenario = isBuilt && runsPrograms(one) ? asValidated(one.scenario) : one.scenario;
     const loaded = { one: { ...one, scenario }, params, limit };
     if (args.tolerances) return await measureTolerances(args, loaded, first, terminal);
-    const last = args.watchedSince === undefined || args.from ? undefined : lastFailure(one, args, args.watchedSince);
+    const last =
+      args.watchedSince === undefined || args.from ? undefined : lastFailure(one, args, args.watchedSince, terminal);
     if (last !== undefined) return await searchAfterRetry(last, loaded, first, args, terminal);
     const from = args.from && readSavedRepros(args, loaded.one, given, terminal.err);
     const plan = from ? planAround(from, args, loaded) : planOf(args, loaded);
@@ -150,7 +151,10 @@ async function searchAfterRetry(
   if (args.superseded?.aborted) return ExitCode.interrupted;
   const plain = { ...args, watchedSince: undefined };
   const around = { ...plain, ...AROUND_REPRO, from: [last.path] };
-  const insteadOfPass = (): Promise<ExitCode> => searchLoaded(loaded.one, around, terminal);
+  const insteadOfPass = (): Promise<ExitCode> => {
+    terminal.err('these schedules have not failed, so the search returns to the last failure and its neighbours');
+    return searchLoaded(loaded.one, around, terminal);
+  };
   return searchLoaded(loaded.one, { ...plain, ...(stillFails && { insteadOfPass }) }, terminal);
 }
 
@@ -288,14 +292,21 @@ function extended(plan: SearchPlan, earlier: Checkpoint, args: Arguments): Searc
 }
 
 /** Prints why the search has left work undone, and how to continue it. */
-function printEarlyEnd(search: SearchRun, plan: SearchPlan, { resume }: Arguments, { err }: Terminal): void {
+function printEarlyEnd(
+  search: SearchRun,
+  plan: SearchPlan,
+  { resume, superseded }: Arguments,
+  { err }: Terminal,
+): void {
   const { tally, planned, findings } = search.coordinator;
   const hasRest = tally.schedules < planned || findings.unexamined > 0;
   const isOutOfTime = search.isOutOfTime && hasRest;
   if (resume === undefined || !(search.interrupted || isOutOfTime || search.experiments.isOutOfTime)) return;
   const reached = isOutOfTime ? 'reached' : 'the experiments used up their share of';
   const reason = search.interrupted ? '' : `${reached} the ${timeLimitText(plan)} (--time); `;
-  err(`${reason}to continue, repeat the command with --seed ${quoted(plan.seed)} --resume`);
+  err(
+    `${reason}to continue, repeat the command with --seed ${quoted(plan.seed)} --resume${superseded ? ' instead of --watch' : ''}`,
+  );
 }
 
 const OVERRUN_POLL_MS = 250;

@@ -219,7 +219,7 @@ function eventLimitText({ summary, extent, isForTest }: SearchEntry): string | u
   const remedy = isForTest
     ? `set schedules: ${planned}`
     : `repeat the command with --seed ${quoted(summary.seed)} --resume`;
-  return `the default search ends after ${counted(summary.events, 'event')}; for the other ${counted(planned - summary.schedules, 'schedule')}, ${remedy}`;
+  return `the search has reached its default limit, with ${counted(summary.events, 'event')}; for the other ${counted(planned - summary.schedules, 'schedule')}, ${remedy}`;
 }
 
 /** Lists what a search has not checked. For a pass or an early stop, the terminal sums up the checks in one line. */

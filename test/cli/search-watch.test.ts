@@ -80,6 +80,9 @@ describe('search --watch @slow', () => {
 
     expect((await edit('export const')).stderr).toContain('rule.js:1:');
 
+    const other = await edit(ruleOf('status.missing.field'));
+    expect(other.stderr).toContain('another failure');
+
     const fixed = await edit(FIXED);
     expect(fixed.stderr).not.toContain('still fails');
     expect(withoutFolders(fixed.result)).toBe(withoutFolders(coldResult(FIXED)));

@@ -166,6 +166,27 @@ describe('a quorum core heals and the rest stays broken', () => {
     expect(coverOf(planned[2] as Fault, topology.nodes)).toEqual(['replica1', 'replica2', 'replica3']);
   });
 
+  test.each([
+    [['web', 'api', 'db'], []],
+    [['web', 'web', 'db'], []],
+    [['web', 'web', 'web', 'api', 'api', 'db'], ['n0']],
+  ])('among servers of the components %j, a fault stays only on %j', (components, expected) => {
+    const nodes = components.map((component, i) => ({
+      id: `n${i}`,
+      role: 'server',
+      zone: 'z',
+      region: 'r',
+      component,
+    }));
+    const crashes = schedule(
+      ['n0', nodes.at(-2).id, nodes.at(-1).id].map((node, i) => crash({ node, at: `${i + 1}s`, for: '1s' })),
+    );
+    const stayed = Array.from({ length: 40 }, (_, k) =>
+      freezeOutsideCore(crashes, { ...topology, nodes }, {}, new RandomStream('s', `${k}`)),
+    ).flatMap((faults) => faults.flatMap(({ node, stays }) => (stays ? node : [])));
+    expect([...new Set(stayed)]).toEqual(expected);
+  });
+
   test('the run counts as healed when the temporary faults have ended', () => {
     const staying = frozen.find((faults) => faults[0]?.stays === true) ?? [];
     expect(staying[0]).toMatchObject({ id: 'F1', stays: true });

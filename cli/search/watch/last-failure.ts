@@ -39,19 +39,25 @@ const SILENT: Observer = {
 };
 
 /** Returns the repro that a search has written since `began`, if it is of a schedule and still fits the scenario. */
-export function lastFailure(one: LoadedScenario, args: SearchArguments, began: number): SavedRepro | undefined {
+export function lastFailure(
+  one: LoadedScenario,
+  args: SearchArguments,
+  began: number,
+  { err }: Terminal,
+): SavedRepro | undefined {
   const path = join(args.out, 'last.repro.json');
   if ((statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) < began) return undefined;
   try {
     const [saved] = readSavedRepros({ ...args, from: [path] }, one, parseParamArguments(args.param ?? []), ignore);
     return saved?.repro.scenario === one.scenario.name && saved.repro.experiment === undefined ? saved : undefined;
   } catch (error) {
-    if (error instanceof ConfigError) return undefined;
-    throw error;
+    if (!(error instanceof ConfigError)) throw error;
+    err('the last failure is not tried, because its repro no longer fits the scenario');
+    return undefined;
   }
 }
 
-/** Prints and returns whether the failure is still there. It writes no file. */
+/** Prints and returns whether the repro or a neighbour still fails. It writes no file. */
 export async function retryFailure(
   saved: SavedRepro,
   loaded: Pick<SearchPlan, 'one' | 'limit'>,
@@ -72,12 +78,13 @@ export async function retryFailure(
     await search.end();
   }
   const { findings, schedules } = search.summary;
-  const [finding] = findings;
+  const own = findings.find(({ property }) => saved.repro.violated.includes(property));
+  const finding = own ?? findings[0];
   const paint = paintFor(terminal.errColour);
   terminal.err(
     finding === undefined
-      ? `the last failure is gone in ${counted(schedules, 'similar schedule')}; searching on`
-      : `${paint.bad('✗ still fails')} ${paint.strong(printable(headingText(finding)))}`,
+      ? `the last failure does not recur in ${counted(schedules, 'similar schedule')}; searching on`
+      : `${paint.bad(own ? '✗ still fails:' : '✗ another failure:')} ${paint.strong(printable(headingText(finding)))}`,
   );
   return finding !== undefined;
 }

@@ -3,8 +3,8 @@
  * permanent, and the core must make progress.
  *
  * A restricted profile generates faults that all end well before the run does. This module makes some of them permanent
- * (`stays`), provided that they affect only a minority of each role or group, and no client. All other nodes form the
- * core. It has healed when the last temporary fault ends. That time is the run's `healedAt`, from which liveness checks count.
+ * (`stays`), provided that they affect only a minority of each role, group or component, and no client. All other nodes form
+ * the core. It has healed when the last temporary fault ends. That time is the run's `healedAt`, from which liveness checks count.
  * The schedule encodes all of this, so a repro needs no extra field.
  */
 import { guarded } from '../../base/guarded.ts';
@@ -59,8 +59,9 @@ function frozen(fault: Fault): Fault {
 function isMinority(hit: readonly string[], nodes: readonly NemesisNode[], most: number): boolean {
   const affected = nodes.filter(({ id }) => hit.includes(id));
   if (affected.length === 0 || affected.some(({ role }) => role === CLIENT)) return false;
-  return affected.every(({ role, group }) => {
-    const members = nodes.filter((node) => node.role === role && node.group === group);
+  return affected.every(({ role, group, component }) => {
+    // The tiers of a design have the same role, but cannot stand in for each other.
+    const members = nodes.filter((node) => node.role === role && node.group === group && node.component === component);
     const lost = members.filter(({ id }) => hit.includes(id)).length;
     return lost <= Math.min(most, Math.ceil(members.length / 2) - 1);
   });
