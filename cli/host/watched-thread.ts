@@ -11,6 +11,7 @@ type Response = { readonly result: unknown } | { readonly error: string };
 /** The heartbeats of the threads that have a task. */
 const busy = new Set<Heartbeat>();
 const HALT_MS = 100;
+const TERMINATE_AGAIN_MS = 1_000;
 
 function haltAll(): void {
   for (const pulse of busy) pulse.halt(HALT_MS);
@@ -87,7 +88,9 @@ export class WatchedThread {
   async end(): Promise<void> {
     if (busy.has(this.#pulse)) this.#pulse.halt(HALT_MS);
     this.#die(undefined, 'the worker was terminated');
-    await this.#worker.terminate();
+    // Native code can swallow a termination. The worker then runs on to its halt, and would wait there forever.
+    const again = setInterval(() => void this.#worker.setMaxListeners(0).terminate(), TERMINATE_AGAIN_MS);
+    await this.#worker.terminate().finally(() => clearInterval(again));
   }
 
   /** `code` is given if a run can be the cause. */

@@ -11,19 +11,19 @@ import { temporaryFolders } from '../support/folders.ts';
 const newFolder = temporaryFolders('search-watch');
 
 const SCENARIO = `import { always, defineScenario, holds } from 'orrery';
-import { isLost } from './rule.js';
+import * as rule from './rule.js';
 process.getBuiltinModule('node:fs').writeFileSync('logs/pid', String(process.pid));
 const actor = {
   role: 'store',
   init: () => ({}),
   start: (_state, ctx) => ctx.setTimer('tick', '500ms'),
-  timers: { tick: (_state, ctx) => ctx.setTimer('tick', '500ms') },
+  timers: { tick: (_state, ctx) => (Reflect.get(rule, 'onTick')?.(), ctx.setTimer('tick', '500ms')) },
 };
 export default defineScenario({
   name: 'store', question: 'Is it kept?', duration: '3s', recovery: false, expect: holds(),
   nemesis: { profiles: ['crashes'] },
   build: ({ world }) => void world.node('db', { actor }),
-  checks: () => [always('it is kept', (view) => !isLost(view.node('db').status, view.now))],
+  checks: () => [always('it is kept', (view) => !rule.isLost(view.node('db').status, view.now))],
 });`;
 const ruleOf = (condition) => `export const isLost = (status, now) => ${condition};`;
 const BROKEN = ruleOf("status === 'crashed'");
@@ -80,7 +80,7 @@ describe('search --watch @slow', () => {
 
     expect((await edit('export const')).stderr).toContain('rule.js:1:');
 
-    const other = await edit(ruleOf('status.missing.field'));
+    const other = await edit(`${FIXED} export const onTick = () => { throw new Error('broken'); };`);
     expect(other.stderr).toContain('another failure');
 
     const fixed = await edit(FIXED);
