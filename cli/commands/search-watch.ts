@@ -26,7 +26,7 @@ export async function watchSearch(args: SearchArguments, { argv, terminal }: Cal
   const usedFiles = join(folder, 'used');
   const file = resolve(parseFileArgument(scenario)?.path ?? scenario);
   const files = new UsedFiles(usedFiles, [file, resolve(findKnownFile(file) ?? join(dirname(file), KNOWN_FILE))]);
-  const searches = new SearchProcess(argv, { scenario, seed, began, usedFiles });
+  const searches = new SearchProcess(argv, { scenario, seed, began, usedFiles }, terminal.err);
   const { promise: signalled, resolve: notify } = Promise.withResolvers<NodeJS.Signals>();
   for (const signal of SIGNALS) process.on(signal, notify);
   try {

@@ -108,6 +108,14 @@ describe('search --watch @slow', () => {
     expect([result.report.status, await stop()]).toEqual(['failed', 1]);
   });
 
+  test('says that its process was killed, and starts another after an edit', async () => {
+    const { until, edit, stop, pid } = watching(FIXED);
+    await until();
+    process.kill(Number(pid()), 'SIGKILL');
+    await until('SIGKILL');
+    expect([(await edit(BROKEN)).result.report.status, await stop()]).toEqual(['failed', 1]);
+  });
+
   test('exits with 130 if Ctrl-C interrupts a search', async () => {
     const { until, stop } = watching(FIXED, ['--schedules', '100000000']);
     await until('seed 1');

@@ -16,13 +16,15 @@ const ABANDON_MS = 2_000;
 export class SearchProcess {
   readonly #argv: readonly string[];
   readonly #session: WatchSession;
+  readonly #notify: (line: string) => void;
   #child: ChildProcess | undefined;
   /** It is set while a message is not confirmed. */
   #deadline: NodeJS.Timeout | undefined;
   #lastMessage = 0;
   #exitCode: ExitCode = ExitCode.interrupted;
 
-  constructor(argv: readonly string[], session: WatchSession) {
+  constructor(argv: readonly string[], session: WatchSession, notify: (line: string) => void) {
+    this.#notify = notify;
     this.#argv = argv;
     this.#session = session;
   }
@@ -57,12 +59,14 @@ export class SearchProcess {
     const own = { [WATCH_VARIABLE]: JSON.stringify(this.#session), ORRERY_PARENT_PID: String(process.pid) };
     this.#child = fork(inPackage('dist/cli/orrery.js'), this.#argv, { env: { ...process.env, ...own } })
       .on('message', (message) => message === this.#lastMessage && this.#confirm())
-      .on('exit', (code) => {
+      .on('exit', (code, signal) => {
         const isAwaited = this.#deadline !== undefined;
         this.#confirm();
         this.#child = undefined;
         this.#exitCode = (code ?? ExitCode.interrupted) as ExitCode;
         if (isAwaited) this.#start();
+        else if (signal === 'SIGKILL' || signal === 'SIGABRT')
+          this.#notify(`the search was ended by ${signal}, perhaps for lack of memory; the next edit starts another`);
       });
   }
 }
