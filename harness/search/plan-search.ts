@@ -38,7 +38,7 @@ export interface PlanArguments extends Caller {
 }
 
 export const DEFAULT_SCHEDULES = 1_000;
-/** The events of a design's default search. They take up to about 100 processor seconds. */
+/** The events of a design's default search. An event takes about 4 to 12 µs. */
 const DESIGN_EVENTS = 8_000_000;
 /** The default time limit of a search of programs, which suits a pull request. */
 const PROGRAMS_TIME = '5m';

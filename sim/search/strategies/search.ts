@@ -194,7 +194,7 @@ export class SearchSpace {
     return withExtension(seed, added === 0 ? extension : { by: (extension?.by ?? 0) + added, hasLoad: true });
   }
 
-  /** The number of schedules within which the search tries each single failure. */
+  /** @internal The number of schedules within which the search tries each single failure. */
   get singlesEnd(): number {
     return this.strategy === 'alternate' ? 2 * this.#singles.length : 0;
   }
