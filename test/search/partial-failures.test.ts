@@ -10,6 +10,7 @@ import {
   eventually,
   eventuallyAlways,
   holds,
+  loss,
   profileNamed,
   run,
 } from '../../sim/index.ts';
@@ -19,10 +20,10 @@ import { scenarioFrom } from '../support/run-design.ts';
 const FOR_EVER = { at: '4s', stays: true };
 
 /** Returns the outcome of a scenario's last check in a plain run and in a search. */
-function outcomes(scenario, faults) {
+function outcomes(scenario, faults, seed = '1') {
   const { scenario: reviewed } = new SearchSpace(scenario, { seed: '1', profile: profileNamed('crashes') });
   return [scenario, reviewed].map((one) => {
-    const { reason, status } = run(one, { seed: '1', faults }).verdicts.at(-1);
+    const { reason, status } = run(one, { seed, faults }).verdicts.at(-1);
     return reason ?? status;
   });
 }
@@ -186,6 +187,22 @@ checks: { recovery: within 8s }`);
     const results = ['store.1', 'store.2', 'store.3'].map((node) => outcomes(scenario, [errorsOn(node)]));
     expect(results).toContainEqual(EXCUSED);
     expect(results).not.toContainEqual(FOUND);
+  });
+
+  const lossFrom = (node, to, probability) => loss({ from: [node], to, probability, ...FOR_EVER });
+
+  test('is noticed only by chance if a primary loses half of its messages', () => {
+    const fault = lossFrom('db.1', ['front.1', 'front.2', 'db.2', 'db.3'], 0.5);
+    const results = ['1', '3'].map((seed) => outcomes(replicated('2s'), [fault], seed));
+    expect(results).toEqual([EXCUSED, EXCUSED]);
+  });
+
+  test('is a finding if a load balancer keeps using a backend that loses its messages', () => {
+    const scenario = design([
+      'front: { type: load balancer, retries: 0, calls: web }',
+      'web: { type: server, instances: 3 }',
+    ]);
+    expect(outcomes(scenario, [lossFrom('web.1', ['front'], 0.9)])).toEqual(FOUND);
   });
 
   test('is a finding if the replicas would not take over from a dead primary either', () => {

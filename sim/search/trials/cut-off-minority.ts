@@ -118,11 +118,13 @@ export class CutOff {
     return this.minority.map((node) => kind({ node, at: this.from, stays: true }));
   }
 
-  /** Returns the faults of the run, with others in the place of the permanent ones. */
-  replacedBy(replacements: readonly Fault[]): readonly Fault[] {
+  /** Returns the faults of the run, with others in the place of the permanent ones. Each `sample` has other random values. */
+  replacedBy(replacements: readonly Fault[], sample = 0): readonly Fault[] {
+    // The random stream of a fault depends on its id.
+    const first = sample * replacements.length;
     return [
       ...this.run.faults.filter((fault) => !this.permanent.includes(fault)),
-      ...replacements.map((fault, i) => ({ ...fault, id: `${this.permanent[0]?.id}.${i}` })),
+      ...replacements.map((fault, i) => ({ ...fault, id: `${this.permanent[0]?.id}.${first + i}` })),
     ];
   }
 

@@ -42,6 +42,8 @@ const DEGRADING: readonly FaultKind[] = [
 ];
 /** Another fault can make one peer the leader, so a second one is tried. */
 const PEERS_TRIED = 2;
+/** Chance alone makes the difference in one of four samples at most, and so in all of these once in 4,096 times. */
+const SAMPLES = [0, 1, 2, 3, 4, 5];
 
 /** Returns the length of each outage of a fault that takes a node down repeatedly. */
 function downtimeOf(fault: Fault): Micros | undefined {
@@ -98,18 +100,24 @@ class PartialFailure {
     // An outage can be noticed if it lasts as long as the recovery from isolation.
     const takeover = isolated?.measured?.unit === 'us' ? (isolated.measured.value ?? 0) : 0;
     if (!isMet(isolated) || permanent.some((fault) => (downtimeOf(fault) ?? -1) >= takeover)) return false;
-    const isHarmlessOn = (peers: StandIns): boolean =>
-      isMet(
-        this.verdictWith(
-          permanent.map((fault) => onPeers(fault, peers)),
-          check,
-        ),
-      );
-    if (!this.cutOff.standInChoices().slice(0, PEERS_TRIED).some(isHarmlessOn)) return false;
+    const isHarmlessOn = (peers: StandIns, sample = 0): boolean => {
+      const moved = permanent.map((fault) => onPeers(fault, peers));
+      return isMet(this.verdictWith(moved, check, sample));
+    };
+    const choices = this.cutOff.standInChoices().slice(0, PEERS_TRIED);
+    const peers = choices.find((one) => isHarmlessOn(one));
+    if (peers === undefined) return false;
     if (this.callers.length === 0) return true;
     const pairs = minority.flatMap((id) => this.callers.map((caller) => [id, caller] as const));
     const avoided = [...permanent, partitionPartial({ pairs, at: from, stays: true })];
-    return this.verdictWith(avoided, check)?.status === 'violated';
+    const isViolatedWith = (faults: readonly Fault[], sample = 0): boolean =>
+      this.verdictWith(faults, check, sample)?.status === 'violated';
+    if (isViolatedWith(avoided)) return true;
+    if (!permanent.some(({ kind }) => INTERMITTENT.includes(kind))) return false;
+    // The peers notice a random fault by chance, so one run does not show that avoiding the node has helped.
+    const isHelpedIn = (sample: number): boolean =>
+      isViolatedWith(permanent, sample) && !isViolatedWith(avoided, sample);
+    return !SAMPLES.every(isHelpedIn) && SAMPLES.every((sample) => isHarmlessOn(peers, sample));
   }
 
   private leavesPeersConnected(fault: Fault): boolean {
@@ -122,13 +130,13 @@ class PartialFailure {
   }
 
   /** Repeats the run with other faults in the place of the permanent ones. */
-  private verdictWith(replacements: readonly Fault[], { name }: Check): Verdict | undefined {
+  private verdictWith(replacements: readonly Fault[], { name }: Check, sample = 0): Verdict | undefined {
     const repeated = (): RunResult | undefined =>
       this.run.rerun({
-        faults: this.cutOff.replacedBy(replacements),
+        faults: this.cutOff.replacedBy(replacements, sample),
         review: (all, run) => withoutCutOffs(all, run, this.layout.nodes),
       });
-    const verdicts = valueAt(this.repeats, JSON.stringify(replacements), () => repeated()?.verdicts ?? []);
+    const verdicts = valueAt(this.repeats, JSON.stringify([replacements, sample]), () => repeated()?.verdicts ?? []);
     return verdicts.find(({ check }) => check === name);
   }
 }
