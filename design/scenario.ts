@@ -12,6 +12,7 @@ import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import { standbyMarks } from './build/standby.ts';
 import { steadyStateOf, untilParamsOf } from './build/steady-state.ts';
+import { stormLoadOf } from './build/storm-load.ts';
 import { defaultsAudit, fastFailoverOf, waitsOf } from './build/timers.ts';
 import type { Design, Values } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
@@ -73,6 +74,7 @@ export function scenarioOf(design: Design, custom: Readonly<Record<string, Custo
     ...scenario,
     waits: (given) => waitsOf(withParams(design, given)),
     fastFailover: (given) => fastFailoverOf(withParams(design, given)),
+    stormLoad: (given) => stormLoadOf(withParams(design, given)),
     origins: (built, scope) => originsOf((built as { site: Site }).site, scope),
   };
 }

@@ -231,6 +231,8 @@ export interface Scenario extends Lesson {
   warnings?(params: Readonly<Record<string, unknown>>): readonly (Warning | string)[];
   /** @internal Returns the parameters that shorten failure detection, if that can outlast the faults of a scan. */
   fastFailover?(params: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined;
+  /** @internal Returns the parameters that lower the load for most storms, if it is high enough for that. */
+  stormLoad?(params: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> | undefined;
   /** @internal Returns the longest time for which the system waits for each component before it fails over or retries. */
   waits?(params: Readonly<Record<string, unknown>>): Readonly<Record<string, Micros>> | undefined;
   /** @internal Returns what clients and consumers depend on, or the work that an SLO with this scope measures. */

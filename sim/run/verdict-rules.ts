@@ -152,9 +152,9 @@ export const VERDICT_RULES: readonly VerdictRule[] = [
   },
   {
     name: 'unsurvivable faults',
-    reason: 'A search generates some faults under which no system could satisfy a check.',
+    reason: 'A search generates some faults under which no system could satisfy a check, and lowers some loads.',
     place: 'Before "simulation gaps", which must have the last word on every verdict.',
-    may: { withhold: ['violated'] },
+    may: { withhold: ['violated'], remove: ['held', 'violated', 'undecided'] },
     apply: (verdicts, { review }) => review(verdicts),
   },
   {

@@ -44,7 +44,7 @@ import { ScheduleSources, type Piloting, type PilotProgress } from './sources.ts
 import type { StormPlan } from './storm.ts';
 import { withoutExtensionEffects } from '../trials/extension-effects.ts';
 import { surveyOf, type Survey } from './survey.ts';
-import { withReview } from '../trials/review.ts';
+import { withoutRecoveryAt, withReview } from '../trials/review.ts';
 import { decidedByLongerRun, type Decided } from '../trials/longer-runs.ts';
 import { hasPrograms } from '../trials/shrink-budget.ts';
 import {
@@ -118,6 +118,8 @@ export class SearchSpace {
   readonly #maxSloFailures: number | undefined;
   /** The single failures. Those that outlast a wait come last. */
   readonly #singles: readonly Stretched[];
+  /** The parameters of the storms that cover the whole workload. Those leave recovery without a baseline, and need less load. */
+  readonly #stormParams: SearchSpace['params'];
   #plan: SystematicPlan | undefined;
   #pace: Pace | undefined;
   readonly #surveyed: (() => Survey) | undefined;
@@ -153,9 +155,12 @@ export class SearchSpace {
       ...(isLimited ? singles.map((faults) => ({ faults, by: 0 })) : []),
       ...(hasOnlySlos(requirements) ? [] : singles.flatMap((one) => stretched(one, this.nemesis) ?? [])),
     ];
-    this.scenario = hasPrograms(topology)
+    const reviewed = hasPrograms(topology)
       ? scenario
       : withReview(scenario, this.params, this.nemesis, this.#maxSloFailures);
+    const lowered = hasOnlySlos(requirements) ? undefined : scenario.stormLoad?.(this.params);
+    this.scenario = lowered === undefined ? reviewed : withoutRecoveryAt(reviewed, lowered);
+    this.#stormParams = { ...this.params, ...lowered };
     const keepsLength = declared.quietAfter !== undefined || this.safetyOnly;
     this.extension = keepsLength ? { by: 0, hasLoad: false } : extensionFor(requirements);
     // The load of programs ends with their declared quiet time, and their checks need it.
@@ -214,7 +219,8 @@ export class SearchSpace {
    * @internal
    */
   inputsAt(index: number): Omit<Trial, 'faults'> {
-    return { seed: this.seedAt(index), params: this.params };
+    const isLowered = this.turnAt(index).source === 'storm' && this.coversWorkload(index);
+    return { seed: this.seedAt(index), params: isLowered ? this.#stormParams : this.params };
   }
 
   /**

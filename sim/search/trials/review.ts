@@ -38,3 +38,13 @@ export const withReview = (
     );
   },
 });
+
+/** Recovery depends on the load, so a run with these parameters, which lower it, has no verdict about that. */
+export const withoutRecoveryAt = (scenario: Scenario, lowered: FinishedRun['params']): Scenario => ({
+  ...scenario,
+  review(verdicts, run) {
+    const isLowered = Object.entries(lowered).every(([name, value]) => run.params[name] === value);
+    const kept = isLowered ? verdicts.filter(({ kind }) => kind !== 'slo') : verdicts;
+    return scenario.review?.(kept, run) ?? kept;
+  },
+});
