@@ -39,7 +39,7 @@ export {
 export { Digest, textDigest } from './trace/digest.ts';
 export { SERVICE_NAME } from './trace/service-requests.ts';
 export { TRACE_KINDS } from './trace/trace.ts';
-export { defineModel } from './world/actor.ts';
+export { defineModel, wrapActor } from './world/actor.ts';
 export { indefinite } from './world/call.ts';
 export { definiteIfRefused, isPassedOn } from './world/call-error.ts';
 export { withOutage } from './check/core/slo-outage.ts';

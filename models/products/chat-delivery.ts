@@ -51,11 +51,11 @@ export interface Notices {
 export const pushHandler = ({ push, history, after }: Notices): Reaction =>
   function* ({ stream: chat, version: place, data }, ctx) {
     yield* ctx.sleep(after);
-    for (const of of (data as ChatMessage).to) {
-      const key = receiptKey(chat, 'delivered', of);
+    for (const member of (data as ChatMessage).to) {
+      const key = receiptKey(chat, 'delivered', member);
       const { value: upTo = -1 } = yield* ctx.call(history, 'look', { key }, { timeout: TIMEOUT });
       if (Number(upTo) < place)
-        yield* retryUntilResponse(ctx, push, 'send', { id: `${chat}/${place}/${of}`, of }, TIMEOUT);
+        yield* retryUntilResponse(ctx, push, 'send', { id: `${chat}/${place}/${member}`, of: member }, TIMEOUT);
     }
     return [];
   };

@@ -1,5 +1,5 @@
 /** A limit on the connections of a store, like Redis's `maxclients` or PostgreSQL's `max_connections`. */
-import { checkOptions, ConfigError, reject, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, reject, wholeNumber, wrapActor } from '../../sim/internal.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 
@@ -57,5 +57,5 @@ export function connectionLimit<S, P extends ComponentProtocol>(options: Connect
     ask: (request, ctx) =>
       request.lock === undefined ? onConnection(max, () => ask(request, ctx), ctx) : ask(request, ctx),
   };
-  return { ...store, optionalFlows: limited } as Actor<S, P>;
+  return wrapActor(store, { optionalFlows: limited } as Partial<Actor<S, P>>);
 }

@@ -1,5 +1,5 @@
 /** Turns a component that recognises retries by their idempotency key into one that does not, such as an SMTP server. */
-import { ConfigError, type Actor, type Context } from '../../sim/index.ts';
+import { ConfigError, wrapActor, type Actor, type Context } from '../../sim/internal.ts';
 import type { ComponentProtocol, ComponentRequest } from '../base/component-request.ts';
 
 /** Returns the idempotency key that the caller has sent, given the one under which its request was applied. */
@@ -22,5 +22,5 @@ export function withoutDeduplication<S, P extends ComponentProtocol>(actor: Acto
   const ask = own?.[section]?.ask;
   if (ask === undefined) throw new ConfigError('withoutDeduplication', own?.role, 'an actor that handles `ask`');
   const repeating: typeof ask = (request, ctx) => ask(asNewRequest(request, ctx), ctx);
-  return { ...actor, [section]: { ...actor[section], ask: repeating } };
+  return wrapActor(actor, { [section]: { ...actor[section], ask: repeating } });
 }

@@ -206,3 +206,12 @@ export function defineModel<S, P>(actor: Actor<S, P>): Actor<S, P> {
   checkActor(actor);
   return Object.assign(actor, { [MODEL]: actor });
 }
+
+/**
+ * Returns an actor with some of its parts replaced by the library's code. It is a model only if the original is one.
+ * @internal
+ */
+export function wrapActor<S, P>(actor: Actor<S, P>, parts: Partial<Actor<S, P>>): Actor<S, P> {
+  const wrapped = { ...actor, ...parts };
+  return Reflect.get(actor, MODEL) === actor ? defineModel(wrapped) : wrapped;
+}
