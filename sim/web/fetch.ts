@@ -1,10 +1,13 @@
 /** The global `fetch` of a node: its arguments, its abort and its redirects. */
 import { builtIn } from '../async/host-process.ts';
 import { Delay } from '../async/node-loop.ts';
+import { isObject } from '../base/objects.ts';
 import { ms } from '../base/time.ts';
+import { isPlainRecord } from '../base/values/kinds.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import { contentOf, IncomingBody, multipart } from './bodies.ts';
 import { exchange, isHangUp, networkError, type Outgoing, type Received, type Sender } from './exchange.ts';
+import { fetchedResponse } from './fetched-response.ts';
 import { LONGEST_HEAD, requestName, sizeOfHeaders } from './frames.ts';
 import { exchangeThroughModel } from './through-models.ts';
 import type { WebNode } from './web-node.ts';
@@ -31,6 +34,37 @@ function sizeOf(body: unknown): number {
 const listenersOf = (signal: unknown): unknown[] =>
   signal instanceof EventTarget ? builtIn('node:events').getEventListeners(signal, 'abort') : [];
 
+type RequestFields = Pick<
+  Request,
+  'url' | 'method' | 'headers' | 'body' | 'redirect' | 'cache' | 'keepalive' | 'integrity'
+>;
+
+const PLAIN_OPTIONS = ['method', 'headers', 'body', 'signal'];
+const PLAIN_DEFAULTS = { body: null, redirect: 'follow', cache: 'default', keepalive: false, integrity: '' } as const;
+
+/** Most calls have a URL, a method and a string. They need no `Request`, whose stream and signal are slow to create. */
+function plainRequest(input: Input, init: RequestInit = {}): RequestFields | undefined {
+  if (isRequest(input) || !isObject(init) || !isPlainRecord(init)) return undefined;
+  if (!Object.keys(init).every((key) => PLAIN_OPTIONS.includes(key))) return undefined;
+  const { method = 'GET', headers: given, body, signal } = init as RequestInit;
+  const url = URL.parse(input);
+  const isPlainUrl = url !== null && /^https?:$/.test(url.protocol) && url.username + url.password === '';
+  const takesBody = ['POST', 'PUT', 'PATCH', 'DELETE'].includes(method);
+  const isPlainBody = body === undefined ? takesBody || method === 'GET' : takesBody && typeof body === 'string';
+  if (!isPlainUrl || !isPlainBody || !(signal === undefined || signal instanceof AbortSignal)) return undefined;
+  const headers = new Headers(given);
+  if (body !== undefined && !headers.has('content-type')) headers.set('content-type', 'text/plain;charset=UTF-8');
+  return { ...PLAIN_DEFAULTS, url: url.href, method, headers };
+}
+
+function newRequest(input: Input, init: RequestInit | undefined, signal: AbortSignal | undefined): Request {
+  const listeners = listenersOf(signal).length;
+  const request = new Request(input, init?.body instanceof FormData ? { ...init, body: multipart(init.body) } : init);
+  // Only a finalizer would remove the request's listener, so those of a long-lived signal would pile up.
+  for (const added of listenersOf(signal).slice(listeners)) signal?.removeEventListener('abort', added as never);
+  return request;
+}
+
 export function webFetch(web: WebNode, args: unknown[], real: (request: Request) => unknown): Promise<Response> {
   const { sent, failed } = web.beginAttempt();
   return follow(web, args as [Input, RequestInit?], real, sent).catch(failed);
@@ -45,14 +79,11 @@ async function follow(
 ): Promise<Response> {
   // A request follows its signal through a weak reference, which the garbage collector could cut at any time.
   const signal = (init?.signal === undefined && isRequest(input) ? input.signal : init?.signal) ?? undefined;
-  const listeners = listenersOf(signal).length;
-  const options = init?.body instanceof FormData ? { ...init, body: multipart(init.body) } : init;
-  const request = new Request(isRequest(input) ? input : (web.absolute(input) as string), options);
-  // Only a finalizer would remove the request's listener, so those of a long-lived signal would pile up.
-  for (const added of listenersOf(signal).slice(listeners)) signal?.removeEventListener('abort', added as never);
+  const given = isRequest(input) ? input : (web.absolute(input) as string);
+  const request = plainRequest(given, init) ?? newRequest(given, init, signal);
   signal?.throwIfAborted();
   const url = new URL(request.url);
-  if (url.protocol === 'data:' || url.protocol === 'blob:') return real(request) as Promise<Response>;
+  if (url.protocol === 'data:' || url.protocol === 'blob:') return real(request as Request) as Promise<Response>;
   const isStream = Symbol.asyncIterator in Object(init?.body);
   const body = typeof init?.body === 'string' ? new TextEncoder().encode(init.body) : request.body;
   const { method, headers, redirect, cache } = request;
@@ -188,28 +219,24 @@ function verified(response: Response, integrity: string): Response | Promise<Res
     });
 }
 
-function immutable(): never {
-  throw new TypeError('immutable');
-}
-
 function responseOf(
   web: WebNode,
   received: Received,
   { method, url, signal }: Outgoing,
   redirectedFrom: URL | undefined,
 ): Response {
-  const { status, statusText, headers } = received;
+  const { status, statusText, headers, body } = received;
   const name = `the response to \`${requestName(method, url.href)}\``;
   const encoding = headerOf(received, 'content-encoding');
-  const body = received.body && contentOf(web.loop, received.body, { name, encoding, signal });
-  const type = (redirectedFrom ?? url).origin === url.origin ? 'basic' : 'cors';
-  const fields = { url: url.href.replace(/#.*/s, ''), redirected: redirectedFrom !== undefined, type };
-  const describe = (response: Response): Response => {
-    const clone = (): Response => describe(Response.prototype.clone.call(response));
-    for (const [name, value] of Object.entries({ ...fields, clone }))
-      Object.defineProperty(response, name, { value, configurable: true, writable: name === 'clone' });
-    for (const name of ['set', 'append', 'delete']) Object.defineProperty(response.headers, name, { value: immutable });
-    return response;
-  };
-  return describe(new Response(body, { status, statusText, headers }));
+  return fetchedResponse({
+    status,
+    statusText,
+    headers,
+    url: url.href.replace(/#.*/s, ''),
+    redirected: redirectedFrom !== undefined,
+    type: (redirectedFrom ?? url).origin === url.origin ? 'basic' : 'cors',
+    bytes: body instanceof Uint8Array && encoding === undefined ? body : undefined,
+    signal,
+    openBody: () => body && contentOf(web.loop, body, { name, encoding, signal }),
+  });
 }

@@ -30,6 +30,39 @@ const withClient =
 const resultOf = async (client, { server, ...setting } = {}) =>
   (await notesOf(withClient(client, server), { ids, ...setting }))[0];
 
+describe('a response that is read as text', () => {
+  const server = () => ({ fetch: () => new Response('\uFEFF{"a":"é"}', { headers: { 'content-type': 'text/x' } }) });
+  const outcomeOf = (promise) => promise.then(String, ({ name }) => name);
+  const USES = {
+    'reads JSON': async (response) => [await response.json(), response.bodyUsed],
+    'reads twice': async (response) => [await response.text(), await outcomeOf(response.text())],
+    'reads bytes afterwards': async (response) => [await response.text(), await outcomeOf(response.bytes())],
+    'looks at the stream afterwards': async (response) => [await response.text(), response.body.locked],
+    'clones afterwards': async (response) => [await response.text(), await outcomeOf((async () => response.clone())())],
+    'locks the stream first': async (response) => [!response.body.getReader(), await outcomeOf(response.text())],
+    'reads a clone first': async (response) => [
+      await response.clone().text(),
+      response.bodyUsed,
+      await response.text(),
+    ],
+    'reads a blob': async (response) => [(await response.blob()).type, response.bodyUsed, response instanceof Response],
+  };
+
+  test.each(Object.entries(USES))('behaves like one of Node if the caller %s', async (_, use) => {
+    const simulated = await resultOf(async () => JSON.stringify(await use(await fetch('http://server/'))), { server });
+    expect(simulated).toBe(JSON.stringify(await use(server().fetch())));
+  });
+});
+
+test.each([
+  ['a body with GET', 'http://server/', { body: 'a' }],
+  ['credentials in the URL', 'http://a:b@server/', {}],
+  ['an invalid header', 'http://server/', { headers: { 'a b': 'c' } }],
+  ['a signal that is none', 'http://server/', { signal: {} }],
+])('fetch rejects %s', async (_, url, init) => {
+  expect(await resultOf(() => fetch(url, init).catch(({ name }) => name))).toBe('TypeError');
+});
+
 describe('hosts', () => {
   test.each([
     ['fetch', () => fetch('http://api.test/').catch(ignore)],

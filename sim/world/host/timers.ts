@@ -107,13 +107,21 @@ const TIMER_FUNCTIONS: Owner['replacements'] = {
   clearImmediate: clearing,
 };
 
+/** Its stack would have only the frames of the engine, and most signals fire long after their request has ended. */
+function timeoutError(): DOMException {
+  const limit: unknown = Reflect.get(Error, 'stackTraceLimit');
+  Reflect.set(Error, 'stackTraceLimit', 0);
+  const error = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
+  Reflect.set(Error, 'stackTraceLimit', limit);
+  return error;
+}
+
 const timeoutSignal: Substitute = (host, args, original, self) => {
   const [delay] = args;
   if (!isSimulated(host) || !Number.isInteger(delay) || (delay as number) < 0)
     return Reflect.apply(original, self, args);
   const controller = new AbortController();
-  const abort: HostFunction = () =>
-    controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
+  const abort: HostFunction = () => controller.abort(timeoutError());
   startTimer(host, 'setTimeout', [abort, delay]);
   return controller.signal;
 };
