@@ -26,6 +26,10 @@ class Breakpoints {
     return () => void this.listeners.delete(listener);
   }
 
+  setActive(isActive: boolean): void {
+    withRealHost(() => this.closures?.setActive(isActive));
+  }
+
   follow(callee: unknown, isMethod = false): void {
     if (typeof callee !== 'function' || !this.isNew(callee)) return;
     const returned = (): void => this.listeners.forEach((listener) => listener.returned(isMethod));

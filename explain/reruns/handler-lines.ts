@@ -77,19 +77,21 @@ function excerptOf({ text }: SourceFile, distinct: number, cited: readonly numbe
   }));
 }
 
-/** Steps whose rows are not among `handlers` have no handler. */
+/** Steps whose rows are not among `handlers` have no handler. With `hasReport`, the same run finds the lines for `sourcesOf`. */
 export function withHandlerLines(
   steps: readonly Step[],
   handlers: Handlers,
   result: RunResult,
   scenario: Scenario,
-  read?: SourceReader,
+  { readSource: read, hasReport }: { readonly readSource?: SourceReader | undefined; readonly hasReport: boolean },
 ): readonly Step[] {
   const handled = steps.filter(({ kind, row }) => kind !== 'violation' && kind !== 'fault' && handlers.has(row));
   // The code of a restart is that which loads the state.
   const rowOf = ({ row }: Step): number => result.trace?.loadings?.[row] ?? row;
   const rows = handled.map(rowOf);
-  const lines = RowLines.of(result, scenario, rows);
+  const { trace } = result;
+  const further = hasReport && read && trace && rows.length > 0 ? rowsToLocate(trace, steps) : [];
+  const lines = RowLines.of(result, scenario, [...rows, ...further]);
   if (lines === undefined) return steps;
   const stacks = new Map<Step, Stack>();
   for (const step of handled) {

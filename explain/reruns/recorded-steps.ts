@@ -52,7 +52,8 @@ export function withSteps(
     isExpected || !bisects ? undefined : pointOfNoReturn(whole, scenario, trace, budget),
     bisects ? neededFreedom(whole, scenario) : undefined,
   );
-  return { ...result, steps: withHandlerLines(steps, handlers, whole, scenario, readSource) };
+  const hasReport = traced === recorded;
+  return { ...result, steps: withHandlerLines(steps, handlers, whole, scenario, { readSource, hasReport }) };
 }
 
 /** An actor that compares parts of its state by identity can notice the proxies of a light recording. */

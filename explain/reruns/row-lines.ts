@@ -9,6 +9,7 @@ import type { RunResult, Scenario, TraceData } from '../../sim/index.ts';
 import type { World } from '../../sim/internal.ts';
 import type { Node } from '../../sim/world/node.ts';
 import { Events } from '../trace/events.ts';
+import { breakpointsOf } from './breakpoints.ts';
 import { keyOf, stackOf, type Stack } from './call-stack.ts';
 import { followed, type Follower } from './followed-run.ts';
 import { rerun } from './rerun.ts';
@@ -23,6 +24,9 @@ function rowsAt({ at, node }: TraceData, time: number, some: readonly number[]):
   for (let i = countBelow(at, time); at[i] === time; i++) if (nodes.has(node[i])) rows.push(i + 1);
   return rows;
 }
+
+/** The steps of a run and its HTML report share one repetition. */
+const latest = new WeakMap<TraceData, RowLines>();
 
 export class RowLines implements Follower {
   private readonly trace: TraceData;
@@ -53,6 +57,8 @@ export class RowLines implements Follower {
   static of(result: RunResult, scenario: Scenario, rows: readonly number[]): RowLines | undefined {
     const { trace } = result;
     if (trace === undefined || rows.length === 0) return undefined;
+    const earlier = latest.get(trace);
+    if (earlier !== undefined && rows.every((row) => earlier.has(row))) return earlier;
     const last = rows.reduce((a, b) => Math.max(a, b));
     const window = { from: trace.from, to: trace.at[last - 1] as number, maxRows: trace.at.length };
     const events = new Events(trace, result.nodes);
@@ -62,9 +68,15 @@ export class RowLines implements Follower {
       const again = rerun(result, followed(scenario, lines), { record: { ...window, isLight } });
       const isSame = (row: number): boolean =>
         (['at', 'node', 'kind'] as const).every((name) => again?.trace?.[name][row - 1] === trace[name][row - 1]);
-      if (again?.digest === result.digest && rows.every(isSame)) return lines;
+      if (again?.digest !== result.digest || !rows.every(isSame)) continue;
+      latest.set(trace, lines);
+      return lines;
     }
     return undefined;
+  }
+
+  private has(row: number): boolean {
+    return this.wanted.get(this.events.at(row))?.includes(row) === true;
   }
 
   /** Returns the stack of a sending, or else of the row's event. `field` is the top-level field of the state that matters most. */
@@ -165,12 +177,14 @@ export class RowLines implements Follower {
       const node = world.nodes[index] as Node;
       this.watched.set(node, this.newTurn(node));
     }
+    breakpointsOf(world).setActive(true);
     this.startWatching();
     try {
       dispatch();
     } finally {
       this.stopWatching();
       this.watched.clear();
+      breakpointsOf(world).setActive(false);
     }
   }
 

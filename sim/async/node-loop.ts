@@ -79,6 +79,7 @@ export class NodeLoop implements EventLoop {
   onKill: EventLoop['onKill'] = undefined;
   readonly storageErrors = new StorageErrors(this);
   isLoading = true;
+  isIdle = false;
   /**
    * Whether the node has done more than load its state, so that `isLoading` ends with this turn. A read from storage counts as
    * loading, and so does a write before `node.show`. Any other use of its API does not.
@@ -113,6 +114,7 @@ export class NodeLoop implements EventLoop {
     // An operation can settle as soon as it starts.
     if (currentLoop() === this) return callback();
     this.isLoading &&= !this.hasStarted && !(this.node.world.queue.payload instanceof SleepOp);
+    this.isIdle = false;
     setCurrentLoop(this);
     try {
       this.turns.contexts.run(this.runTurn, this, callback);
@@ -120,6 +122,7 @@ export class NodeLoop implements EventLoop {
       setCurrentLoop(undefined);
     }
     this.node.world.recorder?.observe(this.node);
+    this.isIdle = true;
     if (this.failure !== undefined) throw this.failure.error;
   }
 

@@ -15,6 +15,8 @@ export interface EventLoop {
   };
   /** Whether the node has so far only read its state from storage, so that its changes belong to its boot. */
   readonly isLoading: boolean;
+  /** Whether its last turn has ended and has been recorded. Its state cannot change until the next one. */
+  readonly isIdle: boolean;
   /** Runs a callback of the node, and then all its ticks and promise jobs. */
   turn(callback: () => void): void;
   /** Called for each asynchronous resource that Node creates in a turn. `type` is its name in `node:async_hooks`. */

@@ -83,7 +83,7 @@ export class RecordedPath {
   /** Records what a custom actor has changed since the last call. A flow can do so outside a step, and then has no row. */
   observe(node: Node, given?: number): void {
     const observed = this.observedOf(node);
-    if (observed === undefined) return;
+    if (observed === undefined || node.eventLoop?.isIdle === true) return;
     const before = observed.shown;
     const after = observed.afterStep();
     if (Object.is(before, after)) return;

@@ -133,6 +133,11 @@ export class Closures {
     this.isDebugging = true;
   }
 
+  /** Each hit of a breakpoint compiles its condition, so they should be active only while their calls matter. */
+  setActive(active: boolean): void {
+    if (this.isDebugging) this.post('Debugger.setBreakpointsActive', { active });
+  }
+
   close(): void {
     this.session.disconnect();
     for (const holder of [realProcess(), Symbol]) Reflect.deleteProperty(holder, Symbol.for(KEY));
