@@ -8,6 +8,7 @@ import { instantText } from '../../sim/base/time.ts';
 import { disableDefaultHangGuard } from '../../sim/run/hangs/timeout.ts';
 import { EventKind } from '../../sim/world/event-kind.ts';
 import { runningLoader } from '../boot/running-loader.ts';
+import { hasNodeFlags } from './run-thread.ts';
 import { SAMPLE, type Sample } from './thread-location.ts';
 import { Heartbeat } from './watchdog.ts';
 
@@ -110,10 +111,21 @@ function countTask(): void {
   if (SAVING_TASKS.includes(++completed)) saveCode(`task ${completed}`);
 }
 
+/** Async nodes replace `WebSocket`, and Node loads undici when its descriptor is read. An accessor delays that until its use. */
+function deferWebSocket(): void {
+  const define = (value: unknown): unknown =>
+    Object.defineProperty(globalThis, 'WebSocket', { value, writable: true, configurable: true }).WebSocket;
+  const get = (): unknown => define(process.getBuiltinModule('node:http').WebSocket);
+  Reflect.deleteProperty(globalThis, 'WebSocket');
+  Object.defineProperty(globalThis, 'WebSocket', { get, set: define, configurable: true });
+}
+
 /** Answers each task with the result of `work`. The buffers that it adds to `transfer` are moved instead of copied. */
 export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: Transferable[]) => Promise<unknown>): void {
   Object.defineProperty(globalThis, Symbol.for(SAMPLE), { value: sample });
   disableDefaultHangGuard();
+  // Programs get copies of the host's own globals.
+  if (!hasNodeFlags()) deferWebSocket();
   exemptWith((slow) => pulse.paused(slow));
   parentPort?.on(
     'message',

@@ -2,7 +2,9 @@
  * The two steps by which sim/run/lasting-state.ts finds out whether nodes depend on a global, or on a change of a built-in object,
  * that they share.
  */
+
 import type { Global, Globals } from '../world/event-loop.ts';
+import { realProcess } from './host-process.ts';
 import { DATA, override, restore, type Key } from './overlay.ts';
 
 type Named<T> = readonly [name: string, value: T];
@@ -36,16 +38,16 @@ function isUnchanged(global: Global, now: PropertyDescriptor | undefined): boole
 /** V8 reads these without calling a getter. */
 const isIgnored = (name: string): boolean => name === 'Error.stackTraceLimit' || name === 'Error.prepareStackTrace';
 
-const descriptorsOf = (owner: object): Map<Key, PropertyDescriptor | undefined> =>
-  new Map(Reflect.ownKeys(owner).map((key) => [key, Object.getOwnPropertyDescriptor(owner, key)]));
-
 /** Returns a function that lists the properties of these objects that have changed since this call, by name. */
-export function watchProperties(owners: readonly Named<object>[]): () => Named<Global>[] {
+export function watchProperties(owners: readonly Named<object>[], skipped: readonly Key[] = []): () => Named<Global>[] {
+  const keysOf = (owner: object): Key[] => Reflect.ownKeys(owner).filter((key) => !skipped.includes(key));
+  const descriptorsOf = (owner: object): Map<Key, PropertyDescriptor | undefined> =>
+    new Map(keysOf(owner).map((key) => [key, Object.getOwnPropertyDescriptor(owner, key)]));
   const all = owners.map(([path, owner]) => ({ path, owner, first: descriptorsOf(owner) }));
   return () => {
     const changed: Named<Global>[] = [];
     for (const { path, owner, first } of all)
-      for (const key of [...first.keys(), ...Reflect.ownKeys(owner).filter((one) => !first.has(one))]) {
+      for (const key of [...first.keys(), ...keysOf(owner).filter((one) => !first.has(one))]) {
         const global = { owner, key, before: first.get(key) };
         if (!isUnchanged(global, Object.getOwnPropertyDescriptor(owner, key)))
           changed.push([`${path}.${String(key)}`, global]);
@@ -54,9 +56,15 @@ export function watchProperties(owners: readonly Named<object>[]): () => Named<G
   };
 }
 
+/** Reading the descriptor of one of these globals makes Node load undici, which takes as long as dozens of runs. */
+const OF_UNDICI = ['FormData', 'Headers', 'Request', 'Response', 'MessageEvent', 'CloseEvent', 'ErrorEvent'];
+
+const hasUndici = (): boolean =>
+  (Reflect.get(realProcess(), 'moduleLoadList') as string[]).includes('NativeModule internal/deps/undici/undici');
+
 /** Returns a function that adds the properties that have changed since this call to `changed`, if they can be replaced. */
 export function watchGlobals(changed: Globals): () => void {
-  const changes = watchProperties(ownersByName());
+  const changes = watchProperties(ownersByName(), hasUndici() ? [] : OF_UNDICI);
   return () => {
     for (const [name, global] of changes())
       if (!isIgnored(name) && Object.getOwnPropertyDescriptor(global.owner, global.key)?.configurable !== false)
