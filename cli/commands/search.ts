@@ -287,7 +287,13 @@ function extended(plan: SearchPlan, earlier: Checkpoint, args: Arguments): Searc
   if (args.schedules === undefined) while (shareOf(plan.shard, schedules) < least) schedules += DEFAULT_SCHEDULES;
   const maxEvents = wasInterrupted && earlier.events < (plan.maxEvents ?? 0) ? plan.maxEvents : undefined;
   if (shareOf(plan.shard, schedules) >= done)
-    return { ...plan, schedules, maxEvents, stopsEarly, countsEvents: stopsEarly && plan.countsEvents };
+    return {
+      ...plan,
+      schedules,
+      maxEvents,
+      stopsEarly,
+      countsEvents: (stopsEarly || plan.isTimed) && plan.countsEvents,
+    };
   throw new ConfigError('--schedules', schedules, `a total that includes the ${done} schedules that have run`);
 }
 

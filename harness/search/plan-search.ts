@@ -98,6 +98,8 @@ export function planOf(
   // A shard cannot know what the others have run or found.
   const choosesSize = isUnsized && args.time === undefined && shard.of === 1;
   const stopsEarly = choosesSize && !args.bail;
+  // A merge needs the whole analyses of the shards.
+  const isTimed = args.time !== undefined && shard.of === 1 && !args.bail;
   return {
     one,
     seed: seedFrom(seed),
@@ -111,10 +113,11 @@ export function planOf(
     jobs: jobsFrom(args.jobs, hasExperiments ? Infinity : shareOf(shard, schedules)),
     bail: args.bail,
     stopsEarly,
+    isTimed,
     maxEvents: choosesSize && isDesign(one) ? DESIGN_EVENTS : undefined,
     known: args.known === false ? undefined : readKnownFindings(one, topology.nodes),
     needsDigests: args.checkDeterminism,
-    countsEvents: stopsEarly && args.budget === undefined,
+    countsEvents: (stopsEarly || isTimed) && args.budget === undefined,
     followsCost: args.budget === undefined && hasPrograms(topology),
     minimiseRuns: minimiseRunsFrom(args, defaultBudget(topology)),
     futures: requireInteger('--futures', args.futures, 0),

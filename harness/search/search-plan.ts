@@ -24,7 +24,7 @@ export interface SavedRepro {
 }
 
 export interface SearchPlan
-  extends Pick<CoordinatorOptions, 'bail' | 'stopsEarly' | 'maxEvents' | 'known'>, InvestigationBudget {
+  extends Pick<CoordinatorOptions, 'bail' | 'stopsEarly' | 'isTimed' | 'maxEvents' | 'known'>, InvestigationBudget {
   readonly one: LoadedScenario;
   readonly seed: string;
   /** The parameters, as `readParams` returns them. */

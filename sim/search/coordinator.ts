@@ -15,7 +15,10 @@ import { Tally, type SearchSubject } from './results/tally.ts';
 import type { SearchSpace } from './strategies/search.ts';
 import { hasPrograms } from './trials/shrink-budget.ts';
 
-export interface CoordinatorOptions extends Pick<FindingsOptions, 'nodes' | 'minimised' | 'objectives' | 'secondary'> {
+export interface CoordinatorOptions extends Pick<
+  FindingsOptions,
+  'nodes' | 'minimised' | 'objectives' | 'secondary' | 'isTimed'
+> {
   /** The number of schedules, or Infinity. Their indices start at `from`, and rise by `step`. */
   readonly count: number;
   readonly from?: number | undefined;
@@ -135,10 +138,11 @@ export class Coordinator {
     return processed;
   }
 
-  /** Returns up to `most` failures to investigate now. They come before further schedules. */
+  /** Returns up to `most` failures to investigate now. They come before further schedules, within their share of a time limit. */
   wanted(most: number): readonly Wanted[] {
     if (this.isComplete || (this.left === 0 && this.batches === 0)) this.findings.close();
-    return this.findings.wanted(most, this.left === 0);
+    const allowance = this.options.isTimed === true && this.left > 0 ? this.tally.schedules : Infinity;
+    return this.findings.wanted(most, this.left === 0, allowance);
   }
 
   /** Returns the next task for a driver that does one at a time: a failure, or the index of a schedule. */

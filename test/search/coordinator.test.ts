@@ -94,6 +94,34 @@ describe('a search with a limit of events', () => {
   });
 });
 
+describe('a search with a time limit', () => {
+  const crashing = (index) => ({ violated: ['a'], crashes: [NODES[index % NODES.length].id] });
+  /** Returns the schedules and the investigations among the first tasks. */
+  const workOf = (script, options) => {
+    const search = finish(system(script, { stopsEarly: false, ...options }), undefined, 24);
+    return [search.tally.schedules, search.findings.examined.map(({ stage }) => stage)];
+  };
+
+  test('spends no more runs on further triggers than on schedules', () => {
+    expect(workOf(crashing, { isTimed: true })).toEqual([21, ['trigger', 'trigger', 'trigger']]);
+    expect(workOf(crashing, {})).toEqual([16, Array(8).fill(undefined)]);
+  });
+
+  test('investigates the first failure of another check at once', () => {
+    const timed = system((index) => (index === 3 ? { violated: ['b'] } : crashing(index)), {
+      stopsEarly: false,
+      isTimed: true,
+    });
+    expect(finish(timed, undefined, 5).next()).toMatchObject({ index: 3, property: 'b' });
+  });
+
+  test('finds every trigger and shrinks an example, if the time suffices', () => {
+    const search = finish(system(crashing, { stopsEarly: false, isTimed: true, count: 12 }));
+    expect(search.findings.found).toHaveLength(NODES.length);
+    expect(search.findings.examined.map(({ stage }) => stage)).toContain('example');
+  });
+});
+
 describe('a search without a budget', () => {
   const failing = (news, events) => (index) => ({ events, ...news[index] });
   const a = { violated: ['a'] };

@@ -40,6 +40,8 @@ export interface FindingsOptions {
    * waits for `close`, so that the runs go to those with the fewest kinds of fault.
    */
   readonly isFrugal?: boolean | undefined;
+  /** Whether a time limit ends the schedules. Examples are then shrunk after the last of them. */
+  readonly isTimed?: boolean | undefined;
   /** Whether some findings are accepted. */
   readonly hasKnown?: boolean | undefined;
 }
@@ -138,6 +140,8 @@ export class Findings {
   /** The runs spent on deferred failures, by `accountOf`. */
   private readonly spent = new Map<string, number>();
   private spentEvents = 0;
+  /** The runs of all investigations that have ended, and their checks. */
+  private readonly answered = { runs: 0, checks: new Set<string>() };
   /** The examples that are being shrunk. */
   private examples: Explanation[] = [];
   private isClosed = false;
@@ -205,6 +209,8 @@ export class Findings {
   /** Takes the result of an investigation, which may not be wanted yet. */
   answer(wanted: Wanted, answer: Investigated): void {
     this.answers.set(wantedKey(wanted), answer);
+    this.answered.runs += answer.runs;
+    this.answered.checks.add(wanted.property);
     this.settle();
   }
 
@@ -225,15 +231,17 @@ export class Findings {
   /**
    * Returns up to `most` failures to investigate next. The first is certainly needed, and the others are speculative.
    * If workers are `idle`, it includes failures of a check that is already being investigated, although most of those
-   * are duplicates.
+   * are duplicates. Once investigations have taken `allowance` runs, only the first failure of each check is wanted.
    */
-  wanted(most: number, idle: boolean): readonly Wanted[] {
+  wanted(most: number, idle: boolean, allowance = Infinity): readonly Wanted[] {
+    const { runs, checks } = this.answered;
     const wanted = this.examples.map(exampleRequest).filter((one) => !this.answers.has(wantedKey(one)));
     const unsettled = new Set<number>();
     for (const failure of this.queue) {
       for (const violation of failure.open) {
         if (this.isNeedless(failure, violation) || unsettled.has(failure.index)) continue;
         if (this.sharesTriggers) unsettled.add(failure.index);
+        if (runs > allowance && checks.has(violation.property)) continue;
         const request = this.requestFor(failure, violation);
         if (this.answerTo(request) !== undefined) continue;
         if (idle || wanted.every(({ property }) => property !== request.property)) wanted.push(request);
@@ -244,10 +252,10 @@ export class Findings {
   }
 
   private requestFor({ index, isDeferred }: Failure, { property, way }: Violation): Wanted {
-    const { minimised, isFrugal = false, objectives = [] } = this.options;
+    const { minimised, isFrugal = false, isTimed = false, objectives = [] } = this.options;
     const isSloMiss = objectives.includes(property) && way !== NOT_RECOVERED;
     // The default budget of expensive programs only removes faults, so a second stage would repeat the first.
-    const isStaged = isDeferred || isSloMiss || (isFrugal && !hasPrograms(this.options));
+    const isStaged = isDeferred || isSloMiss || ((isFrugal || isTimed) && !hasPrograms(this.options));
     return { index, property, ...(minimised && isStaged && { stage: 'trigger' }) };
   }
 

@@ -100,6 +100,8 @@ export interface Investigated {
 const INSTANTS = 9;
 /** The share of the budget for runs without faults. They count towards the limit of the second search. */
 const FAULTLESS_SHARE = 1 / 3;
+/** The number of those runs that precede shrinking. */
+const FIRST_FAULTLESS = 8;
 const OUT_OF_RUNS = 'the analysis used up its budget of runs';
 const ONLY_TRIGGER = 'another finding is the example of its group';
 const NEEDS_REQUESTS = "its faults need the repro's requests, which pasted faults cannot set";
@@ -206,10 +208,10 @@ function analyse(
   const isShown = (): boolean => budget > 0 && answerOf(runs.of(drawn), property, safetyOnly) === 'same';
   // The runs without faults take long, and the first announcement does not depend on them.
   if (triesFaultless && progress !== undefined && isShown()) keep(drawn);
-  const faultless =
-    triesFaultless && budget > 0
-      ? findFaultless(space, runs, drawn, { property, stop, budget: Math.floor(budget * FAULTLESS_SHARE) })
-      : undefined;
+  const seeds = triesFaultless ? Math.floor(budget * FAULTLESS_SHARE) : 0;
+  const withoutFaults = (budget: number): Trial | undefined =>
+    budget > 0 ? findFaultless(space, runs, drawn, { property, stop, budget }) : undefined;
+  const faultless = withoutFaults(Math.min(seeds, FIRST_FAULTLESS));
   if (faultless !== undefined) drawn = faultless;
   else if (storm !== undefined && isShown()) {
     const second = { property, safetyOnly, stop, budget, keepsSeed: hasPrograms(nemesis.topology), progress: keep };
@@ -223,10 +225,12 @@ function analyse(
   runs.limit = most.shrinking;
   const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;
   const start = staysDown && !stop() ? withoutBystanders(drawn, property, runs) : drawn;
-  const found =
-    budget === 0
-      ? unshrunk(runs, start, { property, safetyOnly, stop })
-      : shrink(runs, start, { property, safetyOnly, stop, ...limits, progress: report });
+  const shrunkFrom = (trial: Trial): Minimised | undefined =>
+    shrink(runs, trial, { property, safetyOnly, stop, ...limits, progress: report });
+  let found = budget === 0 ? unshrunk(runs, start, { property, safetyOnly, stop }) : shrunkFrom(start);
+  // Shrinking has tried many timings. If the failure still needs several faults, they do more than shift the timing.
+  const late = found?.trial.faults.length === 1 && seeds > FIRST_FAULTLESS ? withoutFaults(seeds) : undefined;
+  if (late !== undefined) found = shrunkFrom((drawn = late)) ?? found;
   if (found === undefined) return undefined;
   if (budget === 0) report({ ...found, ended: 'stopped' });
   runs.counter.purpose = 'explain';

@@ -1,4 +1,5 @@
 /** The shrinking step that removes client operations. */
+import { siblingSeed } from '../../base/run-seed.ts';
 import { ms } from '../../base/time.ts';
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -8,6 +9,7 @@ import type { KeptOperation } from '../../world/kept-operations.ts';
 import type { OperationLimits, Withholding } from '../../world/operation-limits.ts';
 import { livenessStart } from '../trials/liveness-start.ts';
 import { answerOf } from '../trials/oracle.ts';
+import { hasPrograms } from '../trials/shrink-budget.ts';
 import { attempt, type Trial } from '../trials/trial.ts';
 import { smallestAccepted } from './bisect.ts';
 import { violationTime } from './likely-faults.ts';
@@ -22,8 +24,8 @@ interface Listed {
 
 /** A repro lists at most this many operations. A longer workload is only cut off. */
 const MAX_LISTED = 2_000;
-/** The runs for removing ranges of operations, and the number of those that may remove nothing in a row. */
-const RUNS = { most: 100, inVain: 16 } as const;
+/** The runs for removing ranges of operations, the number of those that may remove nothing in a row, and the other seeds. */
+const RUNS = { most: 100, inVain: 16, seeds: 12 } as const;
 
 /**
  * Removes the operations that the failure does not need. A check can also fail because operations are missing. The
@@ -79,23 +81,32 @@ const limitsOf = ({ limited }: Trial): OperationLimits => limited ?? { keepsJobs
 const startOf = ({ kept, recorded }: Listed): number => recorded[0]?.invokedAt ?? kept.at ?? 0;
 
 function reduce(m: ShrinkState, { result, listed }: Seen, isValid: (next: Trial) => boolean): void {
-  const accept = (limited: OperationLimits): boolean => {
-    const next = { ...m.trial, limited };
-    return isValid(next) && m.accept('operations', next);
+  const accept = (limited: OperationLimits, seed = m.trial.seed): boolean => {
+    const next = { ...m.trial, seed, limited };
+    return isValid(next) && m.accept(seed === m.trial.seed ? 'operations' : 'seed', next);
   };
   const nodes = [...new Set([...Object.keys(m.trial.limited?.only ?? {}), ...listed.map(({ node }) => node)])];
   let left = listed;
-  const keepOnly = (some: readonly Listed[]): boolean => {
+  const keepOnly = (some: readonly Listed[], seed?: string): boolean => {
     if (some.length >= left.length || some.length > MAX_LISTED) return false;
     const keptBy = (id: string): KeptOperation[] =>
       some.flatMap(({ node, kept }) =>
         node === id ? (m.trial.limited?.only?.[id]?.find(({ n }) => n === kept.n) ?? kept) : [],
       );
-    if (!accept({ ...limitsOf(m.trial), only: Object.fromEntries(nodes.map((id) => [id, keptBy(id)])) })) return false;
+    const only = Object.fromEntries(nodes.map((id) => [id, keptBy(id)]));
+    if (!accept({ ...limitsOf(m.trial), only }, seed)) return false;
     left = some;
     return true;
   };
-  const isGuessed = guesses(listed, result, m.oracle.property).some(keepOnly);
+  const { named, recent, larger } = guesses(listed, result, m.oracle.property);
+  // Removing an operation changes the latencies of the later ones, so a narrow race recurs only with some seeds.
+  const seeds = Array.from({ length: RUNS.seeds }, (_, k) => siblingSeed(m.trial.seed, k + 1));
+  const mayReseed = m.trial.noise === undefined && !hasPrograms(m.topology) && recent.length <= left.length / 2;
+  const isGuessed =
+    keepOnly(named) ||
+    keepOnly(recent) ||
+    (mayReseed && recent.length > 0 && seeds.some((seed) => keepOnly(recent, seed))) ||
+    larger.some((some) => keepOnly(some));
   if (!isGuessed && left.length > 2 * MAX_LISTED) {
     const stopAt = (before: number): boolean => accept({ ...limitsOf(m.trial), before });
     const before = smallestAccepted(0, m.end, stopAt, { tries: 8, grain: ms(10) });
@@ -104,15 +115,25 @@ function reduce(m: ShrinkState, { result, listed }: Seen, isValid: (next: Trial)
   if (left.length <= 2 * MAX_LISTED) removeRanges(m, () => left, keepOnly);
 }
 
-/** Returns the sets of operations that may be enough, the smallest first. */
-function guesses(listed: readonly Listed[], result: RunResult, property: string): readonly (readonly Listed[])[] {
+/** The sets of operations that may be enough, the smallest first. */
+interface Guesses {
+  /** Those of the witness. */
+  readonly named: readonly Listed[];
+  /** Those from the first of them to the violation. */
+  readonly recent: readonly Listed[];
+  readonly larger: readonly (readonly Listed[])[];
+}
+
+function guesses(listed: readonly Listed[], result: RunResult, property: string): Guesses {
   const ids = result.verdicts.find((one) => isCheckNamed(one, property))?.witness?.operations ?? [];
   const named = listed.filter(({ recorded }) => recorded.some(({ id }) => ids.includes(id)));
   const keys = new Set(named.flatMap(({ recorded }) => recorded.map(({ key }) => key)));
   const until = Math.max(violationTime(result, property), ...named.map(startOf));
   const earlier = listed.filter((one) => startOf(one) <= until);
   const alike = earlier.filter(({ recorded }) => recorded.some(({ key }) => keys.has(key)));
-  return [named, ...(named.length > 0 ? [alike] : []), earlier];
+  const from = Math.min(...named.map(startOf));
+  const recent = alike.filter((one) => startOf(one) >= from);
+  return { named, recent, larger: named.length > 0 ? [alike, earlier] : [earlier] };
 }
 
 /** Removes ever smaller ranges, the earliest first. It gives up soon on a failure that needs its load. */

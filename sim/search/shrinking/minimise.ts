@@ -32,7 +32,7 @@ import { listsMessages, reduceToMessages } from './messages.ts';
 import { shortenLists } from './shorten-lists.ts';
 import { TrialRuns } from '../trials/trial-runs.ts';
 import { failuresOf, type Attempt, type Trial } from '../trials/trial.ts';
-import { untilViolated } from './until-violated.ts';
+import { shortenedFor, untilViolated } from './until-violated.ts';
 import { violationKind } from '../trials/violation-kind.ts';
 import { fewerTargets } from './weaken.ts';
 
@@ -144,8 +144,7 @@ export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): M
     weakenFaults(m, (fault, nodes) => (fault.kind === 'correlated' ? fewerTargets(fault, nodes) : []));
   } else {
     removeFaults(m);
-    if (verdict?.kind === 'always' && verdict.witness?.isFinalState !== true)
-      oracle.shortened = untilViolated(runs.scenario, verdict.check);
+    oracle.shortened = shortenedFor(m);
     const listMessages = (share: number): void => {
       if (trial.faults.some(listsMessages)) shortenLists(m, share * (budget - oracle.runs));
       if (conditionsOf(trial.seed).isStorm)
@@ -197,6 +196,8 @@ function oneRound(m: ShrinkState, { result }: Attempt): void {
   if (result !== undefined && witness?.isFinalState !== true) {
     dropSequences(m, result);
     const before = m.trial;
+    // With jitter, removing one operation changes the latencies of all later ones, and a narrow race is gone.
+    flattenNoise(m);
     if (result.operations.some(({ background }) => background !== true)) removeOperations(m);
     // Fewer operations often need fewer faults.
     if (m.trial !== before) removeFaults(m);

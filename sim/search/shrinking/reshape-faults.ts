@@ -22,6 +22,8 @@ import { violationKind } from '../trials/violation-kind.ts';
 import { overAt, overlap } from './fault-bounds.ts';
 import { isByChance, listsMessages } from './messages.ts';
 import { SMALL, type SecondSearchOptions } from './second-search.ts';
+import { ShrinkState } from './shrink-state.ts';
+import { shortenedFor } from './until-violated.ts';
 
 /** The walk ends at this number of faults. */
 const FEW = 3;
@@ -138,6 +140,7 @@ export function reshapeFaults(runs: TrialRuns, plan: StormPlan, failing: Trial, 
   const { result } = runs.of(failing);
   const evaluation: OracleOptions = { ...options, way: result && violationKind(result, property) };
   const oracle = new Oracle(runs, { ...evaluation, budget: BUDGETS * budget });
+  oracle.shortened = shortenedFor(new ShrinkState(oracle, failing));
   const random = new RandomStream(failing.seed, 'reshape');
   const walk: Walk = { random, limits: plan.setting.limits, reach: 4 * plan.mix.length };
   let best = failing;
@@ -152,7 +155,7 @@ export function reshapeFaults(runs: TrialRuns, plan: StormPlan, failing: Trial, 
     if (answer === undefined) break;
     if (answer !== 'same') continue;
     current = next;
-    if (faults.length >= best.faults.length) continue;
+    if (faults.length >= best.faults.length || !oracle.fails(next)) continue;
     best = next;
     giveUpAt = oracle.runs + budget;
     options.progress?.(best);

@@ -7,6 +7,7 @@ import { schedule } from '../../faults/core/schedule.ts';
 import { RandomStream } from '../../random/stream.ts';
 import { evaluatedPilotRun } from '../../run/pilot-verdicts.ts';
 import { pilotRun } from '../../run/pilot.ts';
+import type { Scenario } from '../../run/scenario.ts';
 import type { StormMix } from '../strategies/storm-mix.ts';
 import { Storm, type StormPlan } from '../strategies/storm.ts';
 import { answerOf, Oracle, type OracleOptions } from '../trials/oracle.ts';
@@ -19,6 +20,7 @@ import { removeFaults } from './minimise-faults.ts';
 import { Reanchoring } from './reanchor.ts';
 import { countListed, shortenLists } from './shorten-lists.ts';
 import { ShrinkState } from './shrink-state.ts';
+import { endingAt, graceOf, shortenedFor } from './until-violated.ts';
 
 export interface SecondSearchOptions extends OracleOptions {
   /** Whether all runs have the seed of the failure, which for programs also chooses the requests and the timing. */
@@ -60,20 +62,40 @@ export function searchAgain(runs: TrialRuns, plan: StormPlan, drawn: Trial, opti
   if (plain.trial !== best.trial) best = trimmed(runs, oracle, plain.trial, plan.mix);
   options.progress?.(best.trial);
   const random = new RandomStream(drawn.seed, 'second search');
+  const endsEarly = best.size > SMALL && !keepsSeed && shortenedFor(new ShrinkState(oracle, best.trial)) !== undefined;
   for (let k = 1; best.size > SMALL && oracle.spend(); k++) {
     const run = { ...drawn, seed: keepsSeed ? drawn.seed : siblingSeed(drawn.seed, k) };
-    const mix = varied(best, plan, random);
-    const storm = (): Storm => new Storm({ ...plan, mix }, `${mix.seed}/${k}`);
-    const piloted = evaluatedPilotRun(runs.scenario, run, storm(), (faults) => faults);
-    const trial = { ...run, faults: piloted?.faults ?? schedule(pilotRun(runs.scenario, run, storm())) };
+    const whole = { plan: { ...plan, mix: varied(best, plan, random) }, scenario: runs.scenario };
+    const { plan: next, scenario } = endsEarly && k % 2 === 1 ? earlyStorm(whole, random) : whole;
+    const storm = (): Storm => new Storm(next, `${next.mix.seed}/${k}`);
+    const piloted = evaluatedPilotRun(scenario, run, storm(), (faults) => faults);
+    const trial = { ...run, faults: piloted?.faults ?? schedule(pilotRun(scenario, run, storm())) };
     if (piloted?.result !== undefined && answerOf(piloted, property, safetyOnly, way) !== 'same') continue;
     if (!oracle.fails(trial)) continue;
-    const next = trimmed(runs, oracle, trial, mix);
-    if (next.size >= best.size) continue;
-    best = next;
+    const example = trimmed(runs, oracle, trial, whole.plan.mix);
+    if (example.size >= best.size) continue;
+    best = example;
     options.progress?.(best.trial);
   }
   return best.trial;
+}
+
+interface PlannedRun {
+  readonly plan: StormPlan;
+  readonly scenario: Scenario;
+}
+
+/** A violation of safety is about as likely at any time of a storm, and an early one has fewer faults and shorter runs. */
+function earlyStorm({ plan, scenario }: PlannedRun, random: RandomStream): PlannedRun {
+  const { limits, topology } = plan.setting;
+  const grace = graceOf(topology.end);
+  const heal = Math.min(limits.heal, limits.begin + random.pick([1, 2, 2, 3]) * grace);
+  const maxDuration = Math.max(limits.minDuration, Math.min(limits.maxDuration, heal - limits.begin));
+  const setting = { ...plan.setting, limits: { ...limits, heal, maxDuration } };
+  return {
+    plan: { ...plan, setting, mix: { ...plan.mix, from: limits.begin } },
+    scenario: endingAt(scenario, heal + Math.ceil(grace / 2)),
+  };
 }
 
 /** Returns the example's mix with few faults. It may start later, and lack parts that the failure may not need. */

@@ -61,7 +61,7 @@ export class Oracle {
   runs = 0;
   /** The reason why the oracle accepts no more trials. */
   ended: 'budget' | 'stopped' | undefined = undefined;
-  /** If set, trials run in this form of the scenario, which ends at the violation. */
+  /** If set, trials run in this form of the scenario, which ends early. */
   shortened: Scenario | undefined = undefined;
   /** The result of the last new trial that had the failure. */
   lastFailure: Attempt['result'] = undefined;
@@ -114,7 +114,12 @@ export class Oracle {
 
   /** Returns whether a complete run of the trial has the same failure, whatever the budget. */
   fails(trial: Trial): boolean {
-    return answerOf(this.trials.of(trial), this.property, this.safetyOnly, this.way) === 'same';
+    return answerOf(this.complete(trial), this.property, this.safetyOnly, this.way) === 'same';
+  }
+
+  /** Returns the complete run of a trial, whatever the budget. */
+  complete(trial: Trial): Attempt {
+    return this.trials.of(trial);
   }
 
   /** Forgets the answers of shortened runs, and uses complete runs from now on. */
