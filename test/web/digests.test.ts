@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { busyRun } from './busy-runs.ts';
 import { inNewProcess } from './new-process.ts';
 
-const DIGEST = '7bf386ab08a66afa';
+const DIGEST = 'ba63d096f1138c01';
 
 const IMPORT = "const { busyRun, measureBatches } = await import('./test/web/busy-runs.ts');";
 
