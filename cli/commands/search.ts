@@ -11,7 +11,6 @@ import { counted } from '../../explain/base/quantity.ts';
 import { quoted } from '../../sim/base/shell-quote.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../../harness/host/files.ts';
-import type { Fleet } from '../fleet/open-fleet.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { sourceFor } from '../../harness/load/source-fields.ts';
 import { settingOf } from '../search/base/search-task.ts';
@@ -23,7 +22,7 @@ import { warningPolicyOf } from '../search/files/warning-policy.ts';
 import { publishEarly } from '../search/output/publish.ts';
 import { deliverSearch, searchReporters, type Outputs } from '../search/output/report-search.ts';
 import { nameIn, type SearchFile, type DeterminismReport } from '../../harness/search/search-file.ts';
-import { readCheckpoint, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
+import { readCheckpoint, resumeIfCutOff, writeCheckpoint, type Checkpoint } from '../search/files/checkpoint.ts';
 import { earlyReporter } from '../search/output/early-report.ts';
 import { codeOf } from '../search/base/code-digest.ts';
 import type { Code } from '../../harness/search/shard-record.ts';
@@ -185,11 +184,9 @@ async function searchFaults(
   const policy = await warningPolicyOf(local.one, args);
   printSearchCaveats(local.one.scenario, local.params, policy, terminal);
   const code = args.fleet || local.shard.of > 1 ? await identifyCode(local.one, local, local.limit) : undefined;
-  const fleet =
-    args.fleet && code ? await fleetFor({ ...local, code }, `${path}.fleet`, args.jobs, terminal) : undefined;
-  const plan = { ...local, code, workersFor: fleet?.workersFor ?? given.workersFor };
+  const workersFor = args.fleet && code ? await fleetFor({ ...local, code }, args.jobs, terminal) : given.workersFor;
+  const plan = { ...local, code, workersFor };
   const files = new ResultFiles(`${path}.search.json`, plan.one);
-  Object.assign(files.reports, earlier?.reports);
   const soFar = (): SearchFile => fileOf(search, plan, args.out, { isOver: false });
   const ownCode = code ?? codeOf(plan.one);
   const checkpoint = (file: SearchFile): void => {
@@ -213,6 +210,8 @@ async function searchFaults(
     if (lacksTargets(plan, search.subject))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     if (earlier !== undefined) await search.resume(earlier);
+    const resumed = earlier ?? (args.fleet ? await resumeIfCutOff(`${path}.checkpoint`, search, terminal) : undefined);
+    Object.assign(files.reports, resumed?.reports);
     restoreSignals = handleSignals(search, terminal, args.superseded);
     const { determinism, broken } = await searchThrough(search, args, terminal);
     if (args.superseded?.aborted) return ExitCode.interrupted;
@@ -229,7 +228,6 @@ async function searchFaults(
     const outputs = { files, warm, notices, policy, one: plan.one, pages, reporters, verbose, onEnd };
     const exitCode = await deliverSearch(file, outputs, terminal);
     if (broken !== undefined) throw broken.error;
-    if (isOver) fleet?.forget();
     return search.interrupted ? ExitCode.interrupted : exitCode;
   } finally {
     restoreSignals?.();
@@ -365,12 +363,11 @@ function warningPrinter(notices: Warning[], policy: WarningPolicy, { err }: Term
 /** Opens the fleet. Its code is loaded on demand. */
 async function fleetFor(
   { one, code, limit }: SearchPlan & { readonly code: Code },
-  journalPath: string,
   most = Infinity,
   { err }: Terminal,
-): Promise<Fleet> {
+): Promise<PlanWithWorkers['workersFor']> {
   const { openFleet } = await import('../fleet/open-fleet.ts');
-  return openFleet({ one, code, limit, journalPath, most, notify: err });
+  return openFleet({ one, code, limit, most, notify: err });
 }
 
 /** A failed write is only a warning here; the final write reports it as an error. */

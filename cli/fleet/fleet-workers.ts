@@ -24,7 +24,6 @@ import type { Announcer } from './announcer.ts';
 import { CodeVerifier } from './code-verifier.ts';
 import { Members } from './members.ts';
 import type { FleetTask } from './messages.ts';
-import type { ResultCache } from './result-cache.ts';
 import { PoisonTask, type TaskQueue } from './task-queue.ts';
 
 export interface FleetWorkersOptions {
@@ -33,7 +32,6 @@ export interface FleetWorkersOptions {
   readonly baseline: Uses;
   readonly tasks: TaskQueue;
   readonly announcer: Announcer;
-  readonly resultCache: ResultCache;
   /** The approximate maximum number of fleet threads that the search may use. */
   readonly most: number;
   readonly notify: (line: string) => void;
@@ -62,7 +60,6 @@ export class FleetWorkers implements Workers {
   private readonly verifier: CodeVerifier;
   /** The difference in the code of each rejected worker. */
   private readonly rejected: Record<string, string> = {};
-  private hasStaleResults = false;
   /** A local thread, started only to verify code, to confirm a failure, or after the search is interrupted. */
   private own: SearchPool | undefined;
 
@@ -84,24 +81,17 @@ export class FleetWorkers implements Workers {
   }
 
   async schedules(indices: readonly number[], again: boolean, timeout: TimeoutSource): Promise<Schedules> {
-    const { resultCache } = this.options;
-    const known = resultCache.outcomesOf(indices);
-    for (const earlier of new Set([...known.values()].map(({ batch }) => batch))) {
-      const its = earlier.outcomes.map(({ index }) => index);
-      if (await this.isCurrent({ kind: 'schedules', indices: its, patience: timeout() }, earlier)) continue;
-      for (const index of its) known.delete(index);
+    const task: FleetTask = { kind: 'schedules', indices, patience: timeout() };
+    try {
+      return await this.ask(task, (stop) => {
+        if (!again) return stop < Stop.schedules ? undefined : { outcomes: [], took: 0 };
+        return stop < Stop.everything ? undefined : this.here().schedules(indices, again, timeout);
+      });
+    } catch (error) {
+      if (!(error instanceof PoisonTask)) throw error;
+      if (indices.length === 1) throw new LostWorker('poison', error.message, 1);
+      return this.oneByOne(indices, timeout);
     }
-    const batch = await this.runOthers(indices, known, again, timeout);
-    const { outcomes, took } = batch;
-    for (const outcome of outcomes) known.set(outcome.index, { outcome, took: took / outcomes.length, batch });
-    const found = indices.map((index) => known.get(index));
-    const gap = found.indexOf(undefined);
-    const whole = found.slice(0, gap < 0 ? found.length : gap).filter((one) => one !== undefined);
-    return {
-      outcomes: whole.map(({ outcome }) => outcome),
-      took: whole.reduce((sum, one) => sum + one.took, 0),
-      ...observedIn([...new Set(whole.map((one) => one.batch))]),
-    };
   }
 
   /** The fleet sends no intermediate results, so a local thread confirms a failure while the fleet shrinks it. */
@@ -162,42 +152,12 @@ export class FleetWorkers implements Workers {
     clearTimeout(timer);
   }
 
-  private async runOthers(
-    indices: readonly number[],
-    known: ReadonlyMap<number, unknown>,
-    again: boolean,
-    timeout: TimeoutSource,
-  ): Promise<Schedules> {
-    const others = indices.filter((index) => !known.has(index));
-    if (others.length === 0) return { outcomes: [], took: 0 };
-    try {
-      return await this.run(others, again, timeout);
-    } catch (error) {
-      if (!(error instanceof LostWorker)) throw error;
-      throw error.at(indices.indexOf(others[error.begun - 1] as number) + 1);
-    }
-  }
-
-  private async run(indices: readonly number[], again: boolean, timeout: TimeoutSource): Promise<Schedules> {
-    const task: FleetTask = { kind: 'schedules', indices, patience: timeout() };
-    try {
-      return await this.ask(task, (stop) => {
-        if (!again) return stop < Stop.schedules ? undefined : { outcomes: [], took: 0 };
-        return stop < Stop.everything ? undefined : this.here().schedules(indices, again, timeout);
-      });
-    } catch (error) {
-      if (!(error instanceof PoisonTask)) throw error;
-      if (indices.length === 1) throw new LostWorker('poison', error.message, 1);
-      return this.oneByOne(indices, timeout);
-    }
-  }
-
   /** Runs the schedules separately to find out which of them crashed the worker processes. */
   private async oneByOne(indices: readonly number[], timeout: TimeoutSource): Promise<Schedules> {
     const done: Schedules[] = [];
     for (const [i, index] of indices.entries()) {
       try {
-        done.push(await this.run([index], true, timeout));
+        done.push(await this.schedules([index], true, timeout));
       } catch (error) {
         throw error instanceof LostWorker ? error.at(i + 1) : error;
       }
@@ -218,20 +178,6 @@ export class FleetWorkers implements Workers {
       : this.here().investigate(task.inquiry, timeout);
   }
 
-  /** Returns whether a result in the journal comes from today's code. */
-  private async isCurrent(task: FleetTask, result: Observed): Promise<boolean> {
-    try {
-      const names = await this.verifier.differences(task, result);
-      if (names.length === 0) return true;
-      if (!this.hasStaleResults)
-        this.options.notify(`repeating the earlier runs of other code: ${differencesText(names)}`);
-      this.hasStaleResults = true;
-    } catch (error) {
-      if (!(error instanceof LostWorker)) throw error;
-    }
-    return false;
-  }
-
   private here(): SearchPool {
     this.own ??= new SearchPool(this.options.setting, 1);
     return this.own;
@@ -242,8 +188,6 @@ export class FleetWorkers implements Workers {
    * for the result, or undefined to keep waiting.
    */
   private async ask<T>(task: FleetTask, instead: (stop: number) => T | Promise<T> | undefined): Promise<T> {
-    const known = this.options.resultCache.doneOf(task);
-    if (known !== undefined && (await this.isCurrent(task, known as Observed))) return known as T;
     const dropped = new AbortController();
     let onStop: () => void = () => undefined;
     const stopped = new Promise<T>((resolve) => {
@@ -267,9 +211,8 @@ export class FleetWorkers implements Workers {
   }
 
   private async answerTo(task: FleetTask, dropped: AbortSignal): Promise<unknown> {
-    const { tasks, resultCache, notify } = this.options;
-    const { answer, entry } = await tasks.ask({ ...task, rejected: this.rejected }, dropped);
-    const { worker, threads, result } = answer;
+    const { tasks, notify } = this.options;
+    const { worker, threads, result } = await tasks.ask({ ...task, rejected: this.rejected }, dropped);
     clearTimeout(this.noWorkerTimer);
     if (this.members.hear(worker, threads)) notify(`fleet: ${this.members.text}`);
     switch (result.kind) {
@@ -283,10 +226,7 @@ export class FleetWorkers implements Workers {
     const names = result.kind === 'repeat' ? [] : await this.verifier.differences(task, result.done);
     // The caller has stopped waiting, and the local run may have been cut short.
     if (dropped.aborted) return new Promise(() => undefined);
-    if (names.length === 0) {
-      resultCache.keep(task, entry);
-      return result.done;
-    }
+    if (names.length === 0) return result.done;
     if (!Object.hasOwn(this.rejected, worker)) notify(`rejected worker ${worker}: ${differencesText(names)}`);
     this.rejected[worker] = differencesText(names);
     return this.answerTo(task, dropped);

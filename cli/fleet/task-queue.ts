@@ -4,7 +4,6 @@
  */
 import type { Queue, QueueEvents } from 'bullmq';
 import type { Broker, JobPayload } from './broker.ts';
-import type { Entry } from './journal.ts';
 import {
   HANDED_BACK,
   signatureContext,
@@ -16,11 +15,6 @@ import {
 } from './messages.ts';
 import type { Signer } from './signature.ts';
 
-export interface Received {
-  readonly answer: TaskResponse;
-  readonly entry: Entry;
-}
-
 /** Thrown when a task has crashed every worker that ran it. */
 export class PoisonTask extends Error {}
 
@@ -30,7 +24,7 @@ interface Open {
   readonly asked: number;
   /** The number of invalid results received. */
   readonly refused: number;
-  readonly settle: (received: Received) => void;
+  readonly settle: (answer: TaskResponse) => void;
   readonly fail: (error: Error) => void;
 }
 
@@ -79,7 +73,7 @@ export class TaskQueue {
    * Sends a task and returns its result. If `dropped` aborts, the promise never settles.
    * @throws PoisonTask if the task crashes every worker.
    */
-  ask(task: FleetTask, dropped: AbortSignal): Promise<Received> {
+  ask(task: FleetTask, dropped: AbortSignal): Promise<TaskResponse> {
     return new Promise((settle, fail) => {
       const id = this.send({ task, asked: performance.now(), refused: 0, settle, fail });
       dropped.addEventListener('abort', () => this.drop(id), { once: true });
@@ -122,7 +116,7 @@ export class TaskQueue {
     const place = signatureContext(search, id, 'answer');
     const answer = readResponse(seal.open(place, sealed), one.task, this.options);
     this.open.delete(id);
-    if (answer !== undefined) return one.settle({ answer, entry: { place, sealed: sealed as string } });
+    if (answer !== undefined) return one.settle(answer);
     const refused = one.refused + 1;
     if (refused >= REFUSALS) return one.fail(new Error(`the fleet returned ${refused} invalid results for one task`));
     notify('rejected a forged or corrupt result and sent the task again');

@@ -1,6 +1,7 @@
 /** Distributed searches through a real Redis server, with separate processes that are killed during the search. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { fleetAddress } from '../../cli/fleet/address.ts';
 import { openBroker } from '../../cli/fleet/broker.ts';
@@ -102,12 +103,12 @@ test('a killed coordinator resumes and reports the same result', async () => {
   const cwd = checkout('killed');
   const args = [...search('beats', 300), '--fleet', '--verbose'];
   const first = member(cwd, ...args);
-  await first.says(' findings ');
+  while (!existsSync(join(cwd, 'orrery-report/beats-x-crashes.checkpoint'))) await sleep(20);
   first.process.kill('SIGKILL');
   await first.ended;
   const second = member(cwd, ...args);
   expect(await second.ended).toBe(1);
-  expect(second.err).toContain('resuming from orrery-report/beats-x-crashes.fleet');
+  expect(second.err).toContain('resuming from orrery-report/beats-x-crashes.checkpoint');
   expect(written(cwd)).toEqual(written(join(folder, 'alone-beats')));
 });
 

@@ -1,11 +1,10 @@
-/** The fleet's validation: signatures, results, the journal, and error messages without secrets. */
+/** The fleet's validation: signatures, results, and error messages without secrets. */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { fleetAddress } from '../../cli/fleet/address.ts';
 import { codeOf, differences } from '../../cli/search/base/code-digest.ts';
-import { Journal } from '../../cli/fleet/journal.ts';
 import { readResponse, readTask, type FleetTask } from '../../cli/fleet/messages.ts';
 import { Signer } from '../../cli/fleet/signature.ts';
 import { classifyBrokerError } from '../../cli/fleet/broker-errors.ts';
@@ -83,36 +82,6 @@ describe('a result', () => {
       { ...task, code: '' },
     ])
       expect(readTask(bad)).toBeUndefined();
-  });
-});
-
-describe('the journal of a coordinator', () => {
-  const entry = (text: string) => ({ place: 'a task', sealed: text });
-
-  test('returns the results of an earlier run, except for a truncated line', () => {
-    const path = join(folder, 'cut');
-    const first = new Journal(path, 'title');
-    first.keep(['0', '1'], entry('first'));
-    first.keep(['look 3 a\tb\nc'], entry('second'));
-    first.close();
-    appendFileSync(path, '["2"]\ta task\tthi');
-    const second = new Journal(path, 'title');
-    expect([second.size, second.find('1'), second.find('look 3 a\tb\nc'), second.find('2')]).toEqual([
-      3,
-      entry('first'),
-      entry('second'),
-      undefined,
-    ]);
-    second.keep(['2'], entry('third'));
-    second.close();
-    expect(new Journal(path, 'title').find('2')).toEqual(entry('third'));
-  });
-
-  test('is discarded if its title differs', () => {
-    const path = join(folder, 'other');
-    writeFileSync(path, 'title\n["1"]\ta task\tfirst\n');
-    expect(new Journal(path, 'other').size).toBe(0);
-    expect(readFileSync(path, 'utf8')).toBe('other\n');
   });
 });
 

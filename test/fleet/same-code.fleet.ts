@@ -1,5 +1,5 @@
 /** Shards, fleets and resumed searches of programs, in folders with the same and with other code. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
@@ -50,13 +50,13 @@ test('only a worker with the same programs serves a search', async () => {
 
 test.each(['app.cjs', 'recover.cjs'])('a resumed search finds a bug that was added to %s @long', async (file) => {
   const cwd = checkout();
-  const journal = join(cwd, 'orrery-report/restarts-x-random.fleet');
+  const checkpoint = join(cwd, 'orrery-report/restarts-x-random.checkpoint');
   worker(cwd);
-  const first = member(cwd, ...SEARCH, '1000000', '--fleet');
-  while (!existsSync(journal) || readFileSync(journal, 'utf8').split('\n').length < 8) await sleep(100);
+  const first = member(cwd, ...SEARCH, '1000000', '--fleet', '--no-shrink');
+  while (!existsSync(checkpoint)) await sleep(100);
   await stop(first);
   writeFileSync(join(cwd, file), 'process.exit(1)');
-  const second = member(cwd, ...SEARCH, '4', '--fleet', '--no-shrink');
+  const second = member(cwd, ...SEARCH, '1000000', '--fleet', '--no-shrink', '--bail');
   expect(await second.ended).toBe(1);
   expect(second.err).toContain(`different ${file}`);
 });

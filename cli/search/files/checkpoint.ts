@@ -9,12 +9,13 @@ import { recordOf } from '../../../sim/base/record-schema.ts';
 import { haveSameEntries } from '../../../sim/search/known/known-finding.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { readJson, writeAtomically } from '../../../harness/host/files.ts';
+import type { Terminal } from '../../host/terminal.ts';
 import { LostWorker } from '../../host/watchdog.ts';
 import { conflictingUses } from '../../../harness/load/uses.ts';
 import { codeOf, differences, differencesText } from '../base/code-digest.ts';
 import type { ResultFiles } from '../../../harness/search/result-files.ts';
 import { parseSearchFile, type SearchFile } from '../../../harness/search/search-file.ts';
-import type { SearchPlan } from '../../../harness/search/search-plan.ts';
+import { shareOf, type SearchPlan } from '../../../harness/search/search-plan.ts';
 import { count, evidence, runsByPurpose } from '../../../harness/search/search-schema.ts';
 import type { ShardRecord, Code } from '../../../harness/search/shard-record.ts';
 import type { Workers } from '../base/workers.ts';
@@ -42,13 +43,21 @@ const state = v.object({
   reports: v.optional(recordOf(v.object({ page: v.string(), evidence, runs: v.optional(count), runsByPurpose }))),
 });
 
+class ChangedSearch extends Exit {
+  readonly changes: string;
+
+  constructor(changes: string) {
+    super(
+      ExitCode.usage,
+      `cannot resume, because the search has changed: ${changes}. Omit --resume to start from the beginning`,
+    );
+    this.changes = changes;
+  }
+}
+
 /** @throws Exit if there is a name. */
 export function rejectChanges(names: readonly string[]): void {
-  if (names.length === 0) return;
-  throw new Exit(
-    ExitCode.usage,
-    `cannot resume, because the search has changed: ${differencesText(names)}. Omit --resume to start from the beginning`,
-  );
+  if (names.length > 0) throw new ChangedSearch(differencesText(names));
 }
 
 /** Leaves out the findings, which follow from the investigations in the record. */
@@ -85,6 +94,29 @@ export function readCheckpoint(path: string, plan: SearchPlan): Checkpoint {
     ...(code === undefined ? [] : differences(code, plan.code ?? codeOf(plan.one))),
   ]);
   return checkpoint;
+}
+
+/** A fleet resumes a search that was cut off without `--resume`. Returns undefined if it starts from the beginning. */
+export async function resumeIfCutOff(
+  path: string,
+  search: { readonly plan: SearchPlan; resume(checkpoint: Checkpoint): Promise<void> },
+  { err }: Terminal,
+): Promise<Checkpoint | undefined> {
+  if (!existsSync(path)) return undefined;
+  const { plan } = search;
+  try {
+    const earlier = readCheckpoint(path, plan);
+    const fits = earlier.schedules <= shareOf(plan.shard, plan.schedules);
+    if (earlier.parts[0]?.interrupted !== true || !fits) return undefined;
+    await search.resume(earlier);
+    err(`resuming from ${path}`);
+    return earlier;
+  } catch (error) {
+    if (!(error instanceof ChangedSearch || error instanceof ConfigError)) throw error;
+    const cause = error instanceof ChangedSearch ? `is of another search (${error.changes})` : 'cannot be read';
+    err(`${path} ${cause}; starting from the beginning`);
+    return undefined;
+  }
 }
 
 /**
