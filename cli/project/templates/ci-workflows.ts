@@ -39,7 +39,7 @@ const NIGHTLY = `
 const githubSearch = ({
   command,
   go,
-}: Search): string => `${go ? '\n      - uses: actions/setup-go@v6\n        with:\n          go-version: stable' : ''}
+}: Search): string => `${go ? '\n      - uses: actions/setup-go@v7\n        with:\n          go-version: stable' : ''}
       - if: github.event_name == 'pull_request'
         run: ${quoted(`${command} --time ${SHORT} --seed 1`)}
       - if: github.event_name != 'pull_request'
@@ -76,15 +76,15 @@ jobs:
   scenarios:
     runs-on: ubuntu-latest
 ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${quoted(folder)}\n`}    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false
 ${commands.map((command) => `      - run: ${quoted(command)}`).join('\n')}${search ? githubSearch(search) : ''}
       # ${reportHint(search)}
       # ${SOURCE_HINT}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: orrery-report
