@@ -29,7 +29,13 @@ export interface FleetPlan {
  * Connects to the broker, and returns the function that announces a search to its workers.
  * @throws Exit if the broker is not configured or cannot be used.
  */
-export async function openFleet({ one, code, limit, most, notify }: FleetPlan): Promise<(setting: SearchSetting) => Workers> {
+export async function openFleet({
+  one,
+  code,
+  limit,
+  most,
+  notify,
+}: FleetPlan): Promise<(setting: SearchSetting) => Workers> {
   const address = fleetAddress(process.env);
   const seal = new Signer(address.secret);
   const { baseline } = code;

@@ -1,11 +1,9 @@
 /** Streams the lines of a file or stdin in chunks, so that only one chunk is in memory at a time. */
-import { closeSync, openSync, readSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { TextDecoding } from '../../harness/host/decode.ts';
 import { unreadable } from '../../harness/host/files.ts';
-
-const PORTION = 1 << 16;
 
 const LF = /\r?\n/;
 /** A CR at the end of a chunk may be followed by an LF in the next one. */
@@ -32,47 +30,24 @@ export async function* linesOf(path: string): AsyncGenerator<readonly string[]> 
 }
 
 /**
- * Yields the bytes of `path`, or of stdin for `-`, and decompresses gzip. A chunk is valid until the next one is read.
+ * Yields the bytes of `path`, or of stdin for `-`, and decompresses gzip.
  * @throws ConfigError if the input is unreadable.
  */
 export async function* bytesOf(path: string, what: string): AsyncGenerator<Uint8Array> {
-  const portions = path === '-' ? standardInput() : portionsOf(path, what);
-  const first = await portions.next();
-  if (first.done === true) return;
-  if (first.value[0] !== 0x1f || first.value[1] !== 0x8b) {
-    yield first.value;
-    yield* portions;
-    return;
-  }
-  // Copy each chunk, because chunks share one buffer and the stream reads ahead.
-  const packed = async function* (): AsyncGenerator<Uint8Array> {
-    yield first.value.slice();
-    for await (const bytes of portions) yield bytes.slice();
-  };
+  const input: AsyncIterable<Uint8Array> = path === '-' ? process.stdin : createReadStream(path);
+  const chunks = input[Symbol.asyncIterator]();
   try {
-    for await (const bytes of Readable.from(packed()).pipe(createGunzip())) yield bytes as Uint8Array;
-  } catch (error) {
-    throw unreadable(path, what, error);
-  }
-}
-
-function* portionsOf(path: string, what: string): Generator<Uint8Array> {
-  let file: number | undefined;
-  try {
-    file = openSync(path, 'r');
-    const buffer = new Uint8Array(PORTION);
-    for (;;) {
-      const size = readSync(file, buffer);
-      if (size === 0) return;
-      yield buffer.subarray(0, size);
-    }
+    const first = await chunks.next();
+    if (first.done === true) return;
+    const all = (async function* (): AsyncGenerator<Uint8Array> {
+      yield first.value;
+      yield* { [Symbol.asyncIterator]: () => chunks };
+    })();
+    const isGzip = first.value[0] === 0x1f && first.value[1] === 0x8b;
+    yield* isGzip ? Readable.from(all).compose(createGunzip()) : all;
   } catch (error) {
     throw unreadable(path, what, error);
   } finally {
-    if (file !== undefined) closeSync(file);
+    await chunks.return?.();
   }
-}
-
-async function* standardInput(): AsyncGenerator<Uint8Array> {
-  for await (const bytes of process.stdin) yield bytes as Uint8Array;
 }

@@ -146,7 +146,7 @@ let offered: Readonly<Record<string, readonly string[]>> | undefined;
 function offeredModules(): Plugin {
   offered ??= JSON.parse(readFileSync(inPackage('dist/page/engine.json'), 'utf8')) as typeof offered & object;
   const byPath = new Map(Object.entries(offered).map(([path, names], i) => [inPackage(path), { i, names }]));
-  const paths = [...byPath.keys()].map((path) => path.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  const paths = [...byPath.keys()].map(RegExp.escape);
   return {
     name: 'offered-modules',
     setup(build) {

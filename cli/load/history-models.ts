@@ -2,7 +2,6 @@
  * The consistency models for recorded histories. They are loaded on demand by name, or inferred from the operations.
  */
 import type { LinearizabilityResult } from '../../sim/check/linearizability/per-object.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { nearest } from '../../sim/base/nearest.ts';
 import type * as Specifications from '../../sim/check/specification.ts';
@@ -153,7 +152,7 @@ async function isolationModel(name: (typeof ISOLATION)[number], settings: Settin
     operations: ['txn'],
     decide(history) {
       // Transactions with different keys belong to independent databases.
-      const parts = [...groupBy(history, ({ key }) => key)].map(([key, part]) => ({ ...decide(part), key }));
+      const parts = [...Map.groupBy(history, ({ key }) => key)].map(([key, part]) => ({ ...decide(part), key }));
       const [first] = parts;
       if (first === undefined || parts.length === 1) return first ?? decide(history);
       const match = parts.find(({ status }) => status === 'violated') ?? parts.find(({ status }) => status !== 'held');

@@ -1,5 +1,5 @@
 /** Changes the values of an example env file, which are blank or meant for the host, so that they lead to the services. */
-import { formatList, groupBy, unique } from '../../project/base/data.ts';
+import { formatList, groupByEach, unique } from '../../project/base/data.ts';
 import type { Draft } from '../draft/draft.ts';
 import { isBlank } from '../env/env-examples.ts';
 import {
@@ -52,7 +52,7 @@ export class ExampleValues {
 
   report(isShown: (key: string) => boolean): void {
     const keys = [...this.changed.keys()].filter(isShown);
-    for (const [rule, names] of groupBy(keys, (key) => [this.changed.get(key) as Rule]))
+    for (const [rule, names] of groupByEach(keys, (key) => [this.changed.get(key) as Rule]))
       this.plan.guess(
         rule,
         this.container.name,

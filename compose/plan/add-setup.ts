@@ -1,6 +1,6 @@
 /** Adds the steps of `x-orrery.setup` to a plan, or else the usual ones of its packages. */
 import { existsSync } from 'node:fs';
-import { groupBy, textOf, unique } from '../../project/base/data.ts';
+import { groupByEach, textOf, unique } from '../../project/base/data.ts';
 import { joinPath } from '../../project/base/sources.ts';
 import type { Draft } from '../draft/draft.ts';
 import { goProgramsOf, usualGoSetupOf } from '../go/go-programs.ts';
@@ -71,7 +71,7 @@ function addUsualSetup(plan: Draft): void {
     .filter(({ name, options }) => plan.jobs.includes(name) && CREATES_TABLES.test(`${name} ${commandText(options)}`))
     .map((job) => databaseOf(job, plan));
   if (migrated.includes(undefined)) return;
-  const folders = groupBy([...plan.programs], ([, entries]) => [textOf(entries.at(-1)?.options['cwd'])]);
+  const folders = groupByEach([...plan.programs], ([, entries]) => [textOf(entries.at(-1)?.options['cwd'])]);
   for (const [cwd, users] of folders) {
     const [owner, entries] = users[0] as [Container, readonly Entry[]];
     // A job migrates only its own database. Another service's may still lack its tables.

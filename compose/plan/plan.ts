@@ -1,7 +1,7 @@
 /** Decides what each service of a Compose project becomes in the scenario. */
 import { existsSync } from 'node:fs';
 import { addressesOf } from '../../project/base/addresses.ts';
-import { at, formatList, groupBy, textAt, unique } from '../../project/base/data.ts';
+import { at, formatList, groupByEach, textAt, unique } from '../../project/base/data.ts';
 import { dashed, productOfImage } from '../../project/base/products.ts';
 import { baseName, type Files } from '../../project/base/sources.ts';
 import { workloadOf } from '../../project/base/system.ts';
@@ -332,7 +332,7 @@ class Planner implements Draft {
     const taken = new Set([...this.entries.map(({ name }) => name), ...brokers].map((name) => name.toLowerCase()));
     const isFree = (alias: string): boolean => !taken.has(alias.toLowerCase());
     const aliases = this.aliases.filter(([, machine]) => !setup.some(({ name }) => name === machine));
-    const groups = groupBy(aliases, ([alias]) => (HOST_NAME.test(alias) && isFree(alias) ? [alias] : []));
+    const groups = groupByEach(aliases, ([alias]) => (HOST_NAME.test(alias) && isFree(alias) ? [alias] : []));
     return Object.fromEntries(
       [...groups].map(([alias, all]) => [
         alias,

@@ -2,7 +2,6 @@
 import { DECLINED, UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import { appliedIndex } from '../../models/replication/standby.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import {
   clientNodeOf,
   type Audit,
@@ -44,7 +43,7 @@ function groupsOf({ components }: Topology): ReadonlyMap<string, Group> {
     return { read: others.length === 0 ? stores.get(source) : undefined, written };
   };
   return new Map(
-    [...groupBy(stores.size === 0 ? [] : hops, ([{ name }]) => name)].map(([name, own]) => [
+    [...Map.groupBy(stores.size === 0 ? [] : hops, ([{ name }]) => name)].map(([name, own]) => [
       name,
       { byEndpoint: new Map(own.map((hop) => [hop[1], storesOf(hop)])), count: 0, of: 0, longestUs: 0 },
     ]),

@@ -1,7 +1,6 @@
 /** Checks that the messages of each key are processed in order. */
 import { eventPlot, withPlot } from '../../sim/check/core/plot.ts';
 import type { CheckOutcome } from '../../models/base/end-check.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { checkMessageOrder, type Publication } from '../../sim/check/invariants/overtaken-message.ts';
 import type { Check, Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
 import {
@@ -26,7 +25,7 @@ const keyOf = (call: ReceivedCall): string | undefined =>
   (requestOf(call) ?? (call.payload as { readonly body?: { readonly key?: string } }).body)?.key;
 
 function outcomeOf(calls: readonly ReceivedCall[], jobs: readonly Operation[], view: RunView): CheckOutcome {
-  const attempts = groupBy(calls, idempotencyKeyOf);
+  const attempts = Map.groupBy(calls, idempotencyKeyOf);
   const attemptsOf = (job: Operation): readonly Publication[] => {
     const id = originOf(String(job.input), attempts);
     const own = attempts.get(id) ?? [];

@@ -7,7 +7,6 @@ import { eventPlot, withPlot } from '../../sim/check/core/plot.ts';
 import { UNKNOWN_VALUE } from '../../models/base/component-request.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { partitionPoint } from '../../sim/base/binary-search.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import {
@@ -62,7 +61,7 @@ function attemptsIn(calls: readonly ReceivedCall[], copied: readonly Access[]): 
   const all = [...direct, ...copied.map((read) => ({ read, token: undefined }))].filter(
     ({ read }) => read.to < Infinity,
   );
-  const reads = groupBy(
+  const reads = Map.groupBy(
     all.sort((a, b) => a.read.to - b.read.to),
     ({ read, token }) => readerOf(read.id, read.key, token),
   );
@@ -97,14 +96,14 @@ class KeyWrites {
 
   constructor(writes: readonly Write[]) {
     this.writes = writes;
-    this.byValue = groupBy(writes, ({ value }) => value);
+    this.byValue = Map.groupBy(writes, ({ value }) => value);
     const applied = new Set(writes.filter(({ repliedAt }) => repliedAt < Infinity));
     for (const { previous } of applied) {
       const [source, other] = this.byValue.get(previous) ?? [];
       if (source !== undefined && other === undefined) applied.add(source);
     }
     this.updates = writes.filter((one) => applied.has(one) && one.attempts.every((any) => any.previous !== undefined));
-    this.byPrevious = groupBy(this.updates, ({ previous }) => previous);
+    this.byPrevious = Map.groupBy(this.updates, ({ previous }) => previous);
   }
 
   /** Returns a write that an update has not seen, whichever of its attempts took effect. */
@@ -147,8 +146,9 @@ function violationOf(update: Write, missed: Write, summary: string, view: RunVie
 }
 
 function outcomeOf(attempts: readonly Attempt[], { appliesRetries }: ReadSource, view: RunView): CheckOutcome {
-  const keys = [...groupBy(attempts, ({ key }) => key).values()].map(
-    (sameKey) => new KeyWrites([...groupBy(sameKey, (one) => (appliesRetries ? one : one.id)).values()].map(writeOf)),
+  const keys = [...Map.groupBy(attempts, ({ key }) => key).values()].map(
+    (sameKey) =>
+      new KeyWrites([...Map.groupBy(sameKey, (one) => (appliesRetries ? one : one.id)).values()].map(writeOf)),
   );
   const updates = keys.flatMap((key) => key.updates.map((update) => ({ update, missed: key.missedBy(update) })));
   const lost = updates.filter(({ missed }) => missed !== undefined).sort((a, b) => a.update.sentAt - b.update.sentAt);

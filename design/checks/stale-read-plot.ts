@@ -1,5 +1,4 @@
 /** Plots the reads that are not linearizable. A stale read misses an acknowledged write, and a regressed one only a value that was read before. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { checkSessionReads } from '../../sim/check/consistency/older-reads.ts';
 import { eventPlot, type Plot } from '../../sim/check/core/plot.ts';
 import { durationText, type Micros, type Operation } from '../../sim/index.ts';
@@ -22,7 +21,7 @@ export function staleReadPlot(operations: readonly Operation[], staleness: Micro
   }));
   const all = new Set(stale);
   const sent = new Map(accesses.map(({ written, invoked }) => [written, invoked]));
-  const readsByKey = groupBy(
+  const readsByKey = Map.groupBy(
     accesses.filter(({ read }) => read !== undefined),
     ({ key }) => key,
   );

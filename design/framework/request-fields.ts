@@ -1,6 +1,5 @@
 /** The fields that describe the requests of a client group: their keys, their priority and their endpoints. */
 import type { ShardingRule } from '../../models/hashing/shard-index.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import type { RequestMixOptions } from '../../models/client/request-mix.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
@@ -87,7 +86,7 @@ function reachedShards(clients: Component, { components }: Topology): readonly (
     for (const { to } of calls) reached.add(components.get(to) as Component);
     for (const consumer of all.filter((one) => consumedBy(one) === name)) reached.add(consumer);
   }
-  const listed = groupBy(
+  const listed = Map.groupBy(
     all.filter((one) => reached.has(one)),
     componentName,
   );

@@ -5,7 +5,6 @@ import { rowVersions } from '../../models/cassandra/row-versions.ts';
 import { dynamoNode } from '../../models/dynamo/dynamo-node.ts';
 import type { DynamoOptions } from '../../models/dynamo/dynamo-settings.ts';
 import { timestamps } from '../../models/versioning/timestamps.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { s, type Micros } from '../../sim/index.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { FOREVER } from '../core/special-values.ts';
@@ -74,7 +73,7 @@ export const usesCassandraModel = (store: Component): boolean =>
 export function replicasOf(store: Component): number {
   const given = valueOf(store, REPLICATION_FACTOR);
   if (!hasRegionalLevel(store)) return given ?? Math.min(3, membersOf(store));
-  const regions = groupBy(Array(membersOf(store)).keys(), (i) => String(locationOf(store, i).region));
+  const regions = Map.groupBy(Array(membersOf(store)).keys(), (i) => String(locationOf(store, i).region));
   const smallest = Math.min(...[...regions.values()].map(({ length }) => length));
   const factor = given ?? Math.min(3, smallest);
   return factor <= smallest ? factor * regions.size : factor;

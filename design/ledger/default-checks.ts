@@ -1,5 +1,4 @@
 /** The default checks of the ledger. They report the lost, repeated and stuck work that no listed check has reported. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { diagnostic, type Diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
 import { onePerSubject, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { RunView, Verdict } from '../../sim/index.ts';
@@ -54,7 +53,7 @@ const hasViolatedData = ({ name, unit }: Account, verdicts: readonly Verdict[]):
 function losses({ account, balance }: AccountBalance, reported: Set<Entry>, view: RunView): readonly Diagnostic[] {
   const fresh = balance.losses.filter(({ items }) => items.some(({ entry }) => !reported.has(entry)));
   for (const { entry } of fresh.flatMap(({ items }) => items)) reported.add(entry);
-  return [...groupBy(fresh, ({ items }) => items[0]?.cause?.key)].flatMap(([cause, alike]) => {
+  return [...Map.groupBy(fresh, ({ items }) => items[0]?.cause?.key)].flatMap(([cause, alike]) => {
     const witness = lossWitness(account, balance, view, alike);
     if (witness === undefined) return [];
     const { sentence, ...evidence } = view.withLossCause?.(witness) ?? witness;

@@ -1,5 +1,5 @@
 /** Compares what a component has acknowledged with what it holds at the end of a run. */
-import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import { valueAt } from '../../sim/base/collections.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
 import { deliveriesIn, idempotencyKeyOf, isAcknowledged, originOf, requestOf } from '../observation/received-calls.ts';
@@ -52,7 +52,7 @@ function applicationsOf(entry: Entry, { id, key }: StoreWrite, shard: Shard | un
     (call) =>
       (isLog || call.repliedAt < Infinity) && idempotencyKeyOf(call) === id && (requestOf(call)?.key ?? id) === key,
   );
-  const byComponent = groupBy(attempts, ({ caller }) => caller.replace(/\.\d+$/, ''));
+  const byComponent = Map.groupBy(attempts, ({ caller }) => caller.replace(/\.\d+$/, ''));
   return Math.max(1, ...[...byComponent.values()].map(({ length }) => length));
 }
 
@@ -108,7 +108,7 @@ function heldWrites(
   shard: number,
   stateOf: (own: readonly StoreWrite[]) => Pick<Held, 'times' | 'missing'>,
 ): readonly Held[] {
-  const byId = groupBy(
+  const byId = Map.groupBy(
     writes.filter(({ value }) => value !== null),
     ({ id }) => id,
   );
@@ -138,7 +138,7 @@ function tableHoldings(
     const contents = areGone(account.keepers ?? nodes, view) ? [] : rows(view);
     const final = contents && [...contents];
     const table = account.log === true ? undefined : tables[shard];
-    const copies = groupBy(appliesRetries === true && table === undefined ? (final ?? []) : [], ([key, value]) =>
+    const copies = Map.groupBy(appliesRetries === true && table === undefined ? (final ?? []) : [], ([key, value]) =>
       rowText(key, value),
     );
     const timesOf = (write: StoreWrite, entry: Entry): number =>
@@ -207,15 +207,15 @@ function deliveriesOf(
 function effectHoldings(account: Account & EffectHolding, view: RunView): HeldKeyReader {
   const { effects, keepers, alternatives = [], perRequest = false } = account;
   const present = areGone(keepers ?? [], view) ? [] : effects?.(view, String);
-  const own = groupBy(present ?? [], requestIdOf);
-  const elsewhere = groupBy(
+  const own = Map.groupBy(present ?? [], requestIdOf);
+  const elsewhere = Map.groupBy(
     alternatives.flatMap((other) => other(view, String) ?? []),
     requestIdOf,
   );
   return (entry) => {
     const deliveries = deliveriesOf(entry, account);
     const ids = own.has(entry.id) ? [own, elsewhere].flatMap((one) => one.get(entry.id) ?? []) : [];
-    const done = groupBy(ids, (id) => (perRequest ? entry.id : originOf(id, deliveries)));
+    const done = Map.groupBy(ids, (id) => (perRequest ? entry.id : originOf(id, deliveries)));
     return [...new Set([...deliveries.keys(), ...done.keys()])].map((key) => ({
       key,
       times: present && (done.get(key)?.length ?? 0),
@@ -234,8 +234,8 @@ function queueHoldings(
   return (entry) => {
     const deliveries = deliveriesIn(callsTo(entry, [queue.node]));
     const all = statusesOf(entry);
-    const statuses = groupBy(all ?? [], ({ id }) => originOf(id, deliveries));
-    const jobs = groupBy(jobsFrom(entry, queue.node), ({ input }) => originOf(String(input), deliveries));
+    const statuses = Map.groupBy(all ?? [], ({ id }) => originOf(id, deliveries));
+    const jobs = Map.groupBy(jobsFrom(entry, queue.node), ({ input }) => originOf(String(input), deliveries));
     return [...deliveries].map(([key, call]): Held => {
       const common = { key, ...acknowledgementOf(call) };
       const attempts = jobs.get(key) ?? [];

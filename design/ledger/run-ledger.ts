@@ -1,6 +1,6 @@
 /** The ledger of one run. It records the run, and balances each account at the end. invariants.ts states its invariants. */
 import { REPLICATION } from '../../models/dynamo/dynamo-protocol.ts';
-import { appendTo, groupBy, sum, valueAt } from '../../sim/base/collections.ts';
+import { appendTo, sum, valueAt } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, type Micros, type ObservedCall, type RunView } from '../../sim/index.ts';
@@ -53,7 +53,7 @@ export class Balance {
   /** The lost items by cause, largest group first. */
   get losses(): readonly { readonly cause: string; readonly count: number; readonly items: readonly Item[] }[] {
     const lost = this.items.filter(({ state }) => state === 'lost');
-    return [...groupBy(lost, ({ cause }) => cause?.text as string)]
+    return [...Map.groupBy(lost, ({ cause }) => cause?.text as string)]
       .map(([cause, items]) => ({ cause, count: sum(items.map(({ count }) => count)), items }))
       .sort((a, b) => b.count - a.count);
   }
@@ -71,7 +71,7 @@ export class Balance {
     const statuses = this.items.flatMap(({ state, status }) => (state === 'pending' ? (status ?? []) : []));
     const done = this.count('done', 'repeated');
     const isUpstream = this.items.every(({ held }) => held?.status === undefined);
-    return [...groupBy(statuses, ({ source }) => keyOfSource(source)).values()].flatMap((pending) => {
+    return [...Map.groupBy(statuses, ({ source }) => keyOfSource(source)).values()].flatMap((pending) => {
       const { source } = pending[0] as WorkStatus;
       if (source.kind === 'write-back') return pending.find(({ risk }) => risk !== undefined)?.risk ?? [];
       return this.risks.about(source, pending, done) ?? (isUpstream ? this.risks.aboutJobs(source) : undefined) ?? [];

@@ -1,6 +1,6 @@
 /** The contents of a table after each crash, restart or loss of a node. The final contents alone would not show a loss that later writes have covered. */
 import type { Micros } from '../../sim/index.ts';
-import { appendTo, groupBy, valueAt } from '../../sim/base/collections.ts';
+import { appendTo, valueAt } from '../../sim/base/collections.ts';
 import { appliedBy, type StoreWrite } from '../observation/store-writes.ts';
 
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
@@ -96,7 +96,7 @@ function observationsAmong(
   areLatest: boolean,
   appliesRetries: boolean,
 ): (key: string, snapshot: Snapshot) => Observation {
-  const byRow = groupBy(writes, ({ key, value }) => rowText(key, value));
+  const byRow = Map.groupBy(writes, ({ key, value }) => rowText(key, value));
   return (key, { at, rows }) => {
     const absent = rowText(key, null);
     const row = rows.get(key) ?? absent;

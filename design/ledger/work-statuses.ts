@@ -1,7 +1,7 @@
 /** Reads what has become of the work in a queue, an outbox or a log when a run ends. */
 import { JOURNAL, type JournalRecord, type QueuedMessage, type QueueState } from '../../models/queue/queue-state.ts';
 import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
-import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import { valueAt } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
@@ -46,7 +46,7 @@ export class WorkStatuses {
   in(source: BacklogSource): StatusesByRequest | undefined {
     return valueAt(this.known, keyOfSource(source), () => {
       const all = areGone(partiesOf(source).keepers, this.view) ? [] : this.read(source);
-      return { statuses: all && groupBy(all, ({ id }) => requestIdOf(id)) };
+      return { statuses: all && Map.groupBy(all, ({ id }) => requestIdOf(id)) };
     }).statuses;
   }
 

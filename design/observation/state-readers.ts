@@ -2,7 +2,6 @@
 import type { DirtyState } from '../../models/cache/dirty-keys.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { DiskView, NodeRef, RunView } from '../../sim/index.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import type { CourierState } from '../../models/applications/courier.ts';
 import type { PaymentsState } from '../../models/applications/payments.ts';
 import type { WarehouseState } from '../../models/applications/warehouse.ts';
@@ -147,7 +146,7 @@ export const courierDeliveries =
     const sent = view.state<CourierState>(node)?.sent;
     if (sent === undefined) return undefined;
     const keys = [...sent.keys()].map(sentKeyOf);
-    const repeats = [...groupBy(keys, String).values()].flatMap((same) => same.slice(1));
+    const repeats = [...Map.groupBy(keys, String).values()].flatMap((same) => same.slice(1));
     return [...new Set(keys.map(idOf)), ...repeats.map(idOf)];
   };
 

@@ -1,5 +1,5 @@
 /** Runs one trial of a change, and reduces its result to the metrics by which changes are compared. */
-import { groupBy, sum } from '../../sim/base/collections.ts';
+import { sum } from '../../sim/base/collections.ts';
 import { ruleOf } from '../../sim/base/diagnostics/diagnostic.ts';
 import { isAboutWork } from '../../sim/base/diagnostics/warning.ts';
 import {
@@ -95,7 +95,7 @@ function metricsOf(result: RunResult): TrialMetrics {
   const { digest, engine, ledger = [], staleness = [], diagnostics, metrics } = result;
   const requests = userRequests(result.operations);
   const firstFaultAt = result.faults.reduce((first, { at }) => Math.min(first, at), engine.reached);
-  const classes = groupBy(requests.filter(isOk), (one) => [clientNodeOf(one), one.endpoint, one.f].join(' '));
+  const classes = Map.groupBy(requests.filter(isOk), (one) => [clientNodeOf(one), one.endpoint, one.f].join(' '));
   const served = metrics.counters.filter(({ name }) => ['served', 'offered', 'done'].includes(name));
   return {
     ...outcomeOf(requests),

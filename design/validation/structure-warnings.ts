@@ -1,5 +1,5 @@
 /** Warns about components that are valid by themselves, but do not fit together. */
-import { groupBy, sum } from '../../sim/base/collections.ts';
+import { sum } from '../../sim/base/collections.ts';
 import * as types from '../components/index.ts';
 import { EMBEDDED } from '../components/load-balancer.ts';
 import { INBOX } from '../components/workers.ts';
@@ -154,7 +154,7 @@ export function structureWarnings(design: Design, listed: Components): readonly 
   const callsOf = (one: Component): readonly CallDesign[] =>
     resolvedCalls(one, listed).map((call) => withoutIgnoredOptions(call, one.type));
   const all = new Map([...listed].map(([name, one]) => [name, { ...one, calls: callsOf(one) }]));
-  const arrivals = groupBy(arrivalsIn(all), ({ at }) => at);
+  const arrivals = Map.groupBy(arrivalsIn(all), ({ at }) => at);
   const routes = new Routes(all);
   return [...all.values()].flatMap((one) => {
     const own = arrivals.get(one) ?? [];

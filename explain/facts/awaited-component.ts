@@ -1,5 +1,5 @@
 /** Finds the component for which a node's requests are waiting, from the counts of its calls. */
-import { groupBy, sum } from '../../sim/base/collections.ts';
+import { sum } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
@@ -16,7 +16,7 @@ export function awaitedBy(result: RunResult, node: string, at: Micros, least: nu
   const openCalls = ({ calls, answered, refused, failed, timedOut }: LinkTraffic): number =>
     total(calls) - sum([answered, refused, failed, timedOut].map(total));
   const outgoing = links.filter(({ from }) => from === node);
-  const [most] = [...groupBy(outgoing, ({ to }) => componentOf(result, to))]
+  const [most] = [...Map.groupBy(outgoing, ({ to }) => componentOf(result, to))]
     .map(([name, own]) => ({ name, open: sum(own.map(openCalls)) }))
     .toSorted((a, b) => b.open - a.open);
   return most !== undefined && most.open > least ? most.name : undefined;

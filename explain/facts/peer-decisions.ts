@@ -1,5 +1,4 @@
 /** Finds the decisions that a node notes about another, such as the ejection of a backend. They redirect many requests at once. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { TraceReader } from './trace-reader.ts';
 
@@ -30,12 +29,12 @@ export function isPeerDecision(events: TraceEvents, row: number): boolean {
 export function peerDecisions(events: TraceEvents, since: Micros): readonly Decision[] {
   const ids = new Set(events.reader.trace.nodes);
   const notes = [...events.reader.of('note')].filter(({ at, row }) => at >= since && isPeerDecision(events, row));
-  const kinds = groupBy(notes, ({ label }) =>
+  const kinds = Map.groupBy(notes, ({ label }) =>
     label.replaceAll(/\S+/g, (word) => (ids.has(word) || /\d/.test(word) ? '_' : word)),
   );
   return [...kinds.values()].slice(0, MAX_KINDS).flatMap((alike) => {
     const labels = [...new Set(alike.map(({ label }) => label))].slice(0, MAX_OF_A_KIND);
-    const groups = groupBy(alike, ({ label }) => (labels.includes(label) ? label : labels.at(-1)));
+    const groups = Map.groupBy(alike, ({ label }) => (labels.includes(label) ? label : labels.at(-1)));
     return [...groups.values()].map((group) => {
       const [event = 0, ...repeats] = new Set(group.map(({ row }) => events.eventOf[row] as number));
       return { event, repeats };

@@ -3,7 +3,7 @@
  * that each turn of a node is matched to its own row, even if the node has many turns at one instant.
  */
 import { countBelow } from '../../sim/base/binary-search.ts';
-import { groupBy, valueAt } from '../../sim/base/collections.ts';
+import { valueAt } from '../../sim/base/collections.ts';
 import { sourceFrames } from '../../sim/base/source-line.ts';
 import type { RunResult, Scenario, TraceData } from '../../sim/index.ts';
 import type { World } from '../../sim/internal.ts';
@@ -49,7 +49,7 @@ export class RowLines implements Follower {
     this.trace = events.trace;
     this.events = events;
     this.boots = new Map(Object.entries(events.trace.loadings ?? {}).map(([boot, row]) => [row, Number(boot)]));
-    const byTime = groupBy(rows, (row) => events.at(row));
+    const byTime = Map.groupBy(rows, (row) => events.at(row));
     this.wanted = new Map([...byTime].map(([at, some]) => [at, rowsAt(events.trace, at, some)]));
   }
 

@@ -1,5 +1,4 @@
 /** Describes the changes of an event as a diff, with one line for each field that matters. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { isSameData } from '../../sim/base/values/same-data.ts';
 import type { StateChange, StatePath } from '../../sim/trace/state-changes.ts';
 import { counted, grouped } from '../base/quantity.ts';
@@ -39,7 +38,7 @@ export function changeLines(analysis: Analysis, event: number): string[] {
     ({ after }) => !phases.includes(after as string),
   );
   const most = MAX_CHANGES[events.isCustom(event) ? 'custom' : 'library'];
-  const lines = [...groupBy(changes, ({ path }) => pathText(path)).keys()].flatMap((path, i) => {
+  const lines = [...Map.groupBy(changes, ({ path }) => pathText(path)).keys()].flatMap((path, i) => {
     if (i > 2 * most) return path;
     const same = events.changesOf(event).filter((change) => pathText(change.path) === path);
     const text = changeText(analysis, event, same);

@@ -1,5 +1,4 @@
 /** The rules that find the event whose code is most likely wrong. The terminal shows that code, and the HTML report opens on it. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { isObject } from '../../sim/base/objects.ts';
 import { isSameData } from '../../sim/base/values/same-data.ts';
 import type { Operation } from '../../sim/history/operation.ts';
@@ -47,7 +46,7 @@ function unawaitedWork({ events, subjects }: Analysis, operation: Operation, nee
     const isLate = fate > completed && events.at(fate) > neededAt;
     return subjects.valuesAt(send) !== 0 && (fate === 0 || events.kind(fate) === 'drop' || isLate);
   };
-  const groups = [...groupBy(sends, (row) => `${events.node(row)} ${events.label(row)}`).values()];
+  const groups = [...Map.groupBy(sends, (row) => `${events.node(row)} ${events.label(row)}`).values()];
   const missing = groups.findLast((group) => !group.some(isAnswered) && group.some(isMissing))?.filter(isMissing);
   if (missing?.[0] === undefined) return [];
   const [send] = missing;

@@ -1,6 +1,5 @@
 /** Follows a violation back through the trace, and returns the steps for the events that explain it. */
 import { countAtMost } from '../../sim/base/binary-search.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { StateRead, TraceData } from '../../sim/trace/trace.ts';
 import { counted } from '../base/quantity.ts';
@@ -338,7 +337,7 @@ function valuesRead({ relevance }: Analysis, reads: readonly StateRead[]): strin
     size === undefined
       ? `${pathText(path)} = ${compactValue(value, 0, () => 0)}`
       : `${pathText(path)} has ${counted(size, 'item')}`;
-  const values = [...groupBy(known, describe)].flatMap(([text, same]) => {
+  const values = [...Map.groupBy(known, describe)].flatMap(([text, same]) => {
     const writers = same.slice(-MAX_VALUES).map(({ node, path }) => relevance.writers.ofElement(node, path));
     if (same.length > MAX_VALUES) return [{ text: `${text} on ${same.length} nodes`, writer: Infinity }];
     return same.map(({ node }, i) => ({ text: `${node}.${text}`, writer: writers[i] as number }));

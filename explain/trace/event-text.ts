@@ -1,7 +1,6 @@
 /** Describes an event in the system's own words: its trigger, its changes to the state, and what it sent. */
 import { truncate } from '../../sim/base/text.ts';
 import { errorName } from '../base/error-names.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { untabbed } from '../base/printable.ts';
 import { possessive } from '../base/possessive.ts';
 import { counted, grouped, instant, length, window } from '../base/quantity.ts';
@@ -184,7 +183,7 @@ export class EventText {
     if (quorum === undefined) return [];
     const { events } = this.analysis;
     const { replies, winner, silent, isDivided } = quorum;
-    const groups = isDivided ? [...groupBy(replies, (row) => events.payload(row)).values()] : [];
+    const groups = isDivided ? [...Map.groupBy(replies, (row) => events.payload(row)).values()] : [];
     const lines = groups
       .filter((rows, i) => i < MAX_REPLIES || rows[0] === winner)
       .map(
@@ -410,7 +409,7 @@ export class EventText {
     const { events, relevance, frequencies } = this.analysis;
     if (events.kind(event) === 'drop') return [];
     const sends = events.rowsOf(event).filter((row) => events.kind(row) === 'send');
-    const byName = groupBy(
+    const byName = Map.groupBy(
       sends.toSorted((a, b) => (relevance.of[b] as number) - (relevance.of[a] as number)),
       (row) => events.label(row),
     );

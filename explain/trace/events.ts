@@ -3,7 +3,7 @@
  * and the rows that it produced on its node. An event is identified by its first row.
  */
 import { countBelow } from '../../sim/base/binary-search.ts';
-import { appendTo, groupBy, valueAt } from '../../sim/base/collections.ts';
+import { appendTo, valueAt } from '../../sim/base/collections.ts';
 import type { PhaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -362,7 +362,7 @@ export class Events {
 
   /** Returns true if a model says something about the event that it seldom says, whatever the names and numbers. */
   hasRareSentence(event: number): boolean {
-    const alike = (this.sentencesByForm ??= groupBy(Object.values(this.trace.sentences ?? {}).flat(), formOf));
+    const alike = (this.sentencesByForm ??= Map.groupBy(Object.values(this.trace.sentences ?? {}).flat(), formOf));
     return this.sentencesOf(event).some((sentence) => (alike.get(formOf(sentence))?.length ?? 0) <= RARE_SENTENCE);
   }
 

@@ -1,5 +1,4 @@
 /** Says which messages or writes a fault made late. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
@@ -12,7 +11,7 @@ const MAX_NAMED = 3;
 
 function lateMessages(reader: TraceReader, rows: readonly number[]): string {
   const sends = rows.filter((row) => row > 0 && reader.kind(row) === 'send').map((row) => reader.row(row));
-  const groups = [...groupBy(sends, ({ label, node }) => `\`${label}\` from ${node}`)];
+  const groups = [...Map.groupBy(sends, ({ label, node }) => `\`${label}\` from ${node}`)];
   const named = groups
     .slice(0, MAX_NAMED)
     .map(([text, some]) => `${text} to ${[...new Set(some.map(({ peer }) => peer))].join(', ')}`);

@@ -1,5 +1,5 @@
 /** Finds the symptoms of overload that no single event shows: queues that grow, and calls that multiply. */
-import { groupBy, sum } from '../../sim/base/collections.ts';
+import { sum } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
@@ -55,7 +55,7 @@ export function growingQueues(result: RunResult, since: Micros): Symptom[] {
 
 /** Keeps the first symptom of each component. */
 function onePerComponent(result: RunResult, symptoms: readonly Symptom[]): Symptom[] {
-  return [...groupBy(symptoms, ({ node }) => componentOf(result, node)).values()].map((same) => {
+  return [...Map.groupBy(symptoms, ({ node }) => componentOf(result, node)).values()].map((same) => {
     const { at, node, text } = same[0] as Symptom;
     const others = new Set(same.map((other) => other.node)).size - 1;
     return { at, node, text: others === 0 ? text : `${text}. Likewise for ${counted(others, 'other instance')}` };
@@ -111,7 +111,7 @@ export function risingCalls(result: RunResult, since: Micros): Symptom[] {
   const mean = (counts: readonly number[], from: number, to: number): number =>
     sum(counts.slice(from, to)) / (to - from);
   const rate = (count: number): string => `${grouped(Math.round((count * 1e6) / every))}/s`;
-  const rises = [...groupBy(traffic.links, ({ from, to }) => `${componentOf(result, from)} to ${to}`)].flatMap(
+  const rises = [...Map.groupBy(traffic.links, ({ from, to }) => `${componentOf(result, from)} to ${to}`)].flatMap(
     ([link, links]) => {
       const calls = requests.map((_, i) => sum(links.map((one) => one.calls?.[i] ?? 0)));
       const before = mean(calls, begin, start);

@@ -1,5 +1,4 @@
 /** Rates how closely each event is tied to a violation, from what the check used and what caused that. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import type { StateRead } from '../../sim/trace/trace.ts';
@@ -129,7 +128,7 @@ export class Relevance {
     const { reads, named } = this.focus;
     const { roles } = this.events;
     const blamed = new Set([...named].map((word) => roles.get(word)));
-    for (const [node, own] of groupBy(reads, (read) => read.node)) {
+    for (const [node, own] of Map.groupBy(reads, (read) => read.node)) {
       if (!named.has(node) && blamed.has(roles.get(node))) continue;
       const entries = own.filter(({ path }) => path.slice(1).some((key) => named.has(String(key))));
       for (const { path } of (entries.length > 0 ? entries : own).slice(-MAX_READS)) {

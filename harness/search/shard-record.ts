@@ -3,7 +3,6 @@
  * Deduplication depends on the order of the failures, and the shards' schedules interleave.
  */
 import * as v from 'valibot';
-import { groupBy } from '../../sim/base/collections.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
 import { joinedLogs, type ExperimentLog } from '../../sim/search/results/experiment-log.ts';
 import type { Examined, FailedSchedule } from '../../sim/search/results/findings.ts';
@@ -76,7 +75,7 @@ export const shardRecord = v.object({
 
 /** Groups the schedules that failed in the same way. */
 export const groupFailures = (failures: readonly FailedSchedule[]): readonly FailureGroup[] =>
-  [...groupBy(failures, ({ violated, ways, causes }) => JSON.stringify([violated, ways, causes])).values()].map(
+  [...Map.groupBy(failures, ({ violated, ways, causes }) => JSON.stringify([violated, ways, causes])).values()].map(
     (alike) => {
       const { index: _, ...first } = alike[0] as FailedSchedule;
       return { ...first, indices: alike.map(({ index }) => index).join(' ') };

@@ -1,11 +1,10 @@
 /** Grouping and summarising lists of any length. */
-import { groupBy } from '../../sim/base/collections.ts';
 
-export { groupBy, valueAt } from '../../sim/base/collections.ts';
+export { valueAt } from '../../sim/base/collections.ts';
 
 /** Returns the groups, the largest first. */
 export const largestGroups = <T, K>(items: Iterable<T>, keyOf: (item: T) => K): [K, T[]][] =>
-  [...groupBy(items, keyOf)].sort((a, b) => b[1].length - a[1].length);
+  [...Map.groupBy(items, keyOf)].sort((a, b) => b[1].length - a[1].length);
 
 export const sumOf = <T>(items: readonly T[], amountOf: (item: T) => number): number =>
   items.reduce((sum, item) => sum + amountOf(item), 0);

@@ -6,7 +6,7 @@
  */
 import { countAtMost } from '../../sim/base/binary-search.ts';
 import { maths, RandomStream, type Micros } from '../../sim/index.ts';
-import { countOf, groupBy, largestGroups, quantilesOf, sumOf } from '../base/collections.ts';
+import { countOf, largestGroups, quantilesOf, sumOf } from '../base/collections.ts';
 import type { Job, Range } from '../base/estimate.ts';
 import { ascending, mean } from '../base/statistics.ts';
 import { better } from './maximise.ts';
@@ -121,7 +121,7 @@ function candidatesOf(holds: readonly Hold[], resolution: Micros): Candidate[] {
 /** The work before a handoff is hidden, so it is sampled from the requests that did not wait and took no longer. */
 function queueTimes({ holds, handoffs }: Candidate): ReadonlyMap<Job, readonly { readonly wait: Interval }[]> {
   const random = new RandomStream('learn', 'handoffs');
-  const waits = [...groupBy(holds, ({ job }) => job.endpoint).values()].flatMap((own) => {
+  const waits = [...Map.groupBy(holds, ({ job }) => job.endpoint).values()].flatMap((own) => {
     const leads = ascending(own.filter((one) => !handoffs.has(one)).map(({ lead }) => lead));
     return own
       .filter((one) => handoffs.has(one))
@@ -130,13 +130,13 @@ function queueTimes({ holds, handoffs }: Candidate): ReadonlyMap<Job, readonly {
         return { job, wait: [from - lead + work, from] as const };
       });
   });
-  return groupBy(waits, ({ job }) => job);
+  return Map.groupBy(waits, ({ job }) => job);
 }
 
 /** `rate` is the number of jobs per microsecond that an instance gets. */
 export function findCallPool(jobs: readonly Job[], rate: number, resolution: Micros): CallPool | undefined {
   const instances = [
-    ...groupBy(
+    ...Map.groupBy(
       jobs.filter(({ waits }) => waits.length > 0),
       ({ instance }) => instance,
     ).values(),

@@ -7,7 +7,6 @@
  */
 import { partitionPoint } from '../../sim/base/binary-search.ts';
 import type { Micros } from '../../sim/index.ts';
-import { groupBy } from '../base/collections.ts';
 import type { Job } from '../base/estimate.ts';
 import { ascending } from '../base/statistics.ts';
 import type { Interval } from './visits.ts';
@@ -112,7 +111,9 @@ export function findCeiling(
   resolution: Micros,
 ): Ceiling {
   const blur = resolution - 1;
-  const timelines = [...groupBy(jobs, (job) => job.instance).values()].map((one) => timelineOf(one, intervalsOf, blur));
+  const timelines = [...Map.groupBy(jobs, (job) => job.instance).values()].map((one) =>
+    timelineOf(one, intervalsOf, blur),
+  );
   const { limit, most } = findLevel(timelines);
   return limit !== undefined && showsQueue(timelines, limit, blur)
     ? { size: limit, isShown: true }

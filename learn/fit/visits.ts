@@ -1,6 +1,5 @@
 /** The jobs of a service as visits to a queue, in arrays that are fast to replay. */
 import { RandomStream, type Micros } from '../../sim/index.ts';
-import { groupBy } from '../base/collections.ts';
 import type { Job } from '../base/estimate.ts';
 
 export type Interval = readonly [from: Micros, to: Micros];
@@ -54,7 +53,7 @@ export function toVisits(given: readonly Job[]): Visits {
   const jobs: Job[] = [];
   const counts: number[] = [];
   const lanes: [number, number][] = [];
-  for (const instance of groupBy(given, (job) => job.instance).values()) {
+  for (const instance of Map.groupBy(given, (job) => job.instance).values()) {
     // Recordings list spans as they end. Ties in that order would look as if the longer job had waited.
     const visits = instance.map((job) => ({
       job,

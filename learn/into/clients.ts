@@ -6,7 +6,7 @@ import type { Component } from '../../design/framework/component-type.ts';
 import { READS } from '../../design/framework/request-fields.ts';
 import { COMPONENTS } from '../../design/language/top-level.ts';
 import { percentText } from '../output/values.ts';
-import { groupBy, sumOf } from '../base/collections.ts';
+import { sumOf } from '../base/collections.ts';
 import { callsIn, optionsOf, writeCalls } from './call-lists.ts';
 import { fillPolicy, fillRouting } from './call-options.ts';
 import { endpointName, fieldNamed, type Context } from './context.ts';
@@ -122,7 +122,7 @@ function fillMix(draft: Draft, map: YAMLMap, { part, model }: ClientGroup, conte
     const callee = context.matching.reached(model.calls[0]?.to as string, to);
     return { endpoint: callee && endpointName(callee, fields['endpoint'], context), share };
   });
-  const groups = [...groupBy(named, ({ endpoint }) => endpoint)];
+  const groups = [...Map.groupBy(named, ({ endpoint }) => endpoint)];
   if (groups.every(([endpoint]) => endpoint === undefined)) return;
   const mix = groups.filter(([endpoint]) => endpoint !== undefined);
   const total = sumOf(mix, ([, group]) => sumOf(group, ({ share }) => share));

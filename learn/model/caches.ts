@@ -1,5 +1,5 @@
 /** Recognises the cache-aside pattern: a lookup, then a load only on a miss, and perhaps a fill. */
-import { countOf, groupBy, largestGroups, sumOf } from '../base/collections.ts';
+import { countOf, largestGroups, sumOf } from '../base/collections.ts';
 import { endOf, startOf, type Call, type Request } from '../traces/request.ts';
 import type { Component, Operation, Topology } from './components.ts';
 import { isCache, isDatabase, isUniform, type Access } from './stores.ts';
@@ -66,7 +66,7 @@ export function cachesOf(topology: Topology, access: Access, resolution: number)
   const sites = new Map<Operation, CacheAside>();
   const hitRates = new Map<Component, number>();
   const reading = found.filter(([one]) => access.isReadOnly(one));
-  for (const [cache, group] of groupBy(reading, ([, { lookup }]) => lookup.component)) {
+  for (const [cache, group] of Map.groupBy(reading, ([, { lookup }]) => lookup.component)) {
     const missRate = sumOf(group, ([, { misses }]) => misses) / sumOf(group, ([, { lookups }]) => lookups);
     const agree = group.every(
       ([, { lookups, misses }]) => Math.abs(misses - missRate * lookups) <= 3 * Math.sqrt(missRate * lookups),

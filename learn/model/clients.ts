@@ -1,6 +1,6 @@
 /** Learns the client groups, and summarises what was recorded for them, their endpoints and the components. */
 import type { Micros } from '../../sim/index.ts';
-import { countOf, groupBy, largestGroups, quantilesOf, sumOf } from '../base/collections.ts';
+import { countOf, largestGroups, quantilesOf, sumOf } from '../base/collections.ts';
 import { durationOf, endOf, lastAttempt, startOf, type Entry, type Request } from '../traces/request.ts';
 import type { CallContext } from './calls.ts';
 import type { Topology } from './components.ts';
@@ -45,7 +45,7 @@ export function learnClients(
   const byCallee = largestGroups(entries, calleeOf);
   const recorded: Measurement[] = [];
   const clients = byCallee.flatMap(([callee, all], i) => {
-    const groups = groupBy(all, ({ request }) => layout.access.publishes.has(operationOf(request)));
+    const groups = Map.groupBy(all, ({ request }) => layout.access.publishes.has(operationOf(request)));
     return [...groups]
       .sort(([a], [b]) => Number(a) - Number(b))
       .map(([sendsWrites, group]): LearnedClients => {

@@ -1,6 +1,6 @@
 /** Assigns requests to components and endpoints, so that the calls between components form no cycle. */
 import { plural } from '../../sim/base/text.ts';
-import { groupBy, largestGroups, valueAt } from '../base/collections.ts';
+import { largestGroups, valueAt } from '../base/collections.ts';
 import {
   allRequests,
   calleeOf,
@@ -119,7 +119,7 @@ function componentOf({ requests, lap }: Group, limit: number): Component {
   const kept = new Set(names.slice(0, names.length > limit ? limit - 1 : limit));
   const nameOf = ({ operation }: Request): string =>
     role === 'consumer' ? (names[0] as string) : kept.has(operation) ? operation : 'other';
-  for (const [name, group] of groupBy(requests, nameOf)) operations.push({ component, name, requests: group });
+  for (const [name, group] of Map.groupBy(requests, nameOf)) operations.push({ component, name, requests: group });
   operations.sort((a, b) => b.requests.length - a.requests.length);
   return component;
 }

@@ -2,7 +2,7 @@
  * Splits an operation into several endpoints if independent shares do not describe its calls. Only clients choose one of
  * several endpoints, so the split extends to the callers: each of their endpoints calls one endpoint of the callee.
  */
-import { groupBy, largestGroups, quantilesOf, sumOf, valueAt } from '../base/collections.ts';
+import { largestGroups, quantilesOf, sumOf, valueAt } from '../base/collections.ts';
 import { calleeOf, requestsOf, type Call, type Request } from '../traces/request.ts';
 import type { Caches } from './caches.ts';
 import type { Operation, Topology } from './components.ts';
@@ -43,8 +43,8 @@ function hasDistinctPatterns(requests: readonly CallsByTarget[], targets: readon
   };
   if (counts.some(varies)) return true;
   const columns = counts.map((column) => column.map(magnitudeOf));
-  const frequencies = columns.map((column) => groupBy(column, (magnitude) => magnitude));
-  const patterns = groupBy(requests.keys(), (row) => columns.map((column) => column[row]).join());
+  const frequencies = columns.map((column) => Map.groupBy(column, (magnitude) => magnitude));
+  const patterns = Map.groupBy(requests.keys(), (row) => columns.map((column) => column[row]).join());
   const excess = sumOf([...patterns.values()], (rows) => {
     const expected = columns.reduce(
       (count, column, i) => (count * (frequencies[i]?.get(column[rows[0] ?? 0] ?? 0)?.length ?? 0)) / requests.length,
@@ -125,7 +125,7 @@ export function endpointsOf({ components, entries, operationOf, targetOf }: Topo
   for (const operation of operations.toReversed()) {
     const site = sites.get(operation);
     const isOwn = (call: Call): boolean => targetOf(call) !== site?.load && targetOf(call) !== site?.fill;
-    const callsOf = ({ calls }: Request): CallsByTarget => groupBy(calls.filter(isOwn), targetOf);
+    const callsOf = ({ calls }: Request): CallsByTarget => Map.groupBy(calls.filter(isOwn), targetOf);
     if (operation.component.role === 'service') findPatterns(operation, callsOf, patterns, limit);
   }
   const byPattern = new Map(operations.map((one) => [one, new Map<number | undefined, Endpoint>()]));
@@ -143,7 +143,7 @@ export function endpointsOf({ components, entries, operationOf, targetOf }: Topo
     const own = [...(byPattern.get(operation)?.values() ?? [])].sort((a, b) => b.requests.length - a.requests.length);
     of.set(operation, own);
     for (const { requests } of own) {
-      for (const calls of groupBy(
+      for (const calls of Map.groupBy(
         requests.flatMap((one) => one.calls),
         targetOf,
       ).values()) {

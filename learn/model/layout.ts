@@ -1,6 +1,6 @@
 /** Decides the types, endpoints and names of the components. */
 import type { Micros } from '../../sim/index.ts';
-import { groupBy, sumOf } from '../base/collections.ts';
+import { sumOf } from '../base/collections.ts';
 import type { Call, Request } from '../traces/request.ts';
 import { cachesOf, type CacheAside, type Caches } from './caches.ts';
 import type { Component, Operation, Topology } from './components.ts';
@@ -58,7 +58,7 @@ export function layoutOf(topology: Topology, resolution: Micros): Layout {
     operations.flatMap((one) => endpoints.of.get(one) ?? []);
   for (const component of topology.components) {
     const newName = uniqueNames('endpoint');
-    for (const [operation, group] of groupBy(ownEndpoints(component), (one) => one.operation)) {
+    for (const [operation, group] of Map.groupBy(ownEndpoints(component), (one) => one.operation)) {
       for (const [i, endpoint] of group.entries()) {
         const { requests } = endpoint;
         const isSplit = group.length > 1;

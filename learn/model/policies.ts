@@ -1,7 +1,7 @@
 /** Infers the timeouts and retries of calls from their failed attempts. */
 import type { Micros } from '../../sim/index.ts';
 import { plural } from '../../sim/base/text.ts';
-import { countOf, groupBy, largestGroups, medianOf, quantilesOf, sumOf } from '../base/collections.ts';
+import { countOf, largestGroups, medianOf, quantilesOf, sumOf } from '../base/collections.ts';
 import { durationOf, lastAttempt, type Attempt, type Call } from '../traces/request.ts';
 import type { Operation, Topology } from './components.ts';
 
@@ -84,9 +84,9 @@ export function learnPolicies(
   resolution: Micros,
 ): ReadonlyMap<Operation, Policy> {
   const policies = new Map<Operation, Policy>();
-  for (const toComponent of groupBy(calls, (call) => targetOf(call).component).values()) {
+  for (const toComponent of Map.groupBy(calls, (call) => targetOf(call).component).values()) {
     const common = policyOf(toComponent, resolution);
-    for (const [operation, group] of groupBy(toComponent, targetOf)) {
+    for (const [operation, group] of Map.groupBy(toComponent, targetOf)) {
       const own = group.some(hasFailure) ? policyOf(group, resolution) : common;
       const attempts = group.flatMap((call) => call.attempts);
       // An operation that never failed must not time out in the design, not even within a timer's lateness.

@@ -2,7 +2,6 @@
 import { countAtMost } from '../../sim/base/binary-search.ts';
 import type { Micros } from '../../sim/index.ts';
 import type { Capacity, Job } from '../base/estimate.ts';
-import { groupBy } from '../base/collections.ts';
 
 /** Returns a function that counts the intervals that contain a time. */
 export function levelOf(intervals: readonly (readonly [Micros, Micros])[]): (time: Micros) => number {
@@ -15,7 +14,7 @@ export function levelOf(intervals: readonly (readonly [Micros, Micros])[]): (tim
 export function queuedJobs(jobs: readonly Job[], { cores, threads }: Capacity): ReadonlySet<Job> {
   const queued = new Set<Job>();
   if (cores.high === Infinity && (threads?.value ?? Infinity) === Infinity) return queued;
-  for (const own of groupBy(jobs, ({ instance }) => instance).values()) {
+  for (const own of Map.groupBy(jobs, ({ instance }) => instance).values()) {
     const inProgress = levelOf(own.map(({ start, end }) => [start, end]));
     const waiting = levelOf(own.flatMap(({ waits }) => waits));
     for (const job of own) {

@@ -1,6 +1,6 @@
 /** Finds the callers that choose an instance of their callee at random, and not by round robin. */
 import type { Micros } from '../../sim/index.ts';
-import { countOf, groupBy, sumOf, valueAt } from '../base/collections.ts';
+import { countOf, sumOf, valueAt } from '../base/collections.ts';
 import type { Request } from '../traces/request.ts';
 import type { Component, Topology } from './components.ts';
 import type { Layout } from './layout.ts';
@@ -38,7 +38,7 @@ export function routingOf(topology: Topology, layout: Layout, sampling: number):
   }
   const randomCallers = new Map(
     spread.map(([callee, choices]) => {
-      const callers = isUneven(choices) ? [...groupBy(choices, ({ caller }) => caller)] : [];
+      const callers = isUneven(choices) ? [...Map.groupBy(choices, ({ caller }) => caller)] : [];
       return [callee, callers.filter(([, own]) => repeatsByChance(own) && isUneven(own)).map(([caller]) => caller)];
     }),
   );
@@ -69,7 +69,7 @@ function choicesOf({ entries, components, operationOf }: Topology): ReadonlyMap<
 }
 
 const byInstance = (choices: readonly Choice[]): ReadonlyMap<string, readonly Choice[]> =>
-  groupBy(choices, ({ instance }) => instance);
+  Map.groupBy(choices, ({ instance }) => instance);
 
 /** Returns the probability that two independent choices are the same, which is 1/n for n equal instances. */
 const repeatChance = (choices: readonly Choice[]): number =>
@@ -77,7 +77,7 @@ const repeatChance = (choices: readonly Choice[]): number =>
 
 /** Round robin almost never repeats an instance, and a caller that keeps its connection almost always does. */
 function repeatsByChance(choices: readonly Choice[]): boolean {
-  const sequences = [...groupBy(choices, ({ callerInstance }) => callerInstance).values()];
+  const sequences = [...Map.groupBy(choices, ({ callerInstance }) => callerInstance).values()];
   const repeats = sumOf(sequences, (own) => countOf([...own.keys()], (i) => own[i]?.instance === own[i - 1]?.instance));
   const expected = (choices.length - sequences.length) * repeatChance(choices);
   return expected >= MIN_REPEATS && Math.abs(repeats - expected) <= REPEAT_TOLERANCE * expected;

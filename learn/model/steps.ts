@@ -1,6 +1,6 @@
 /** Finds the order of an endpoint's calls, which of them overlap, and how often each is made. */
 import type { Micros } from '../../sim/index.ts';
-import { countOf, groupBy, medianOf, sumOf, valueAt } from '../base/collections.ts';
+import { countOf, medianOf, sumOf, valueAt } from '../base/collections.ts';
 import { endOf, lastAttempt, startOf, type Call, type Request } from '../traces/request.ts';
 import type { Operation } from './components.ts';
 import { coveredTime, peakOverlap } from './intervals.ts';
@@ -109,7 +109,7 @@ export function stepsOf(
 ): CallStep[] {
   const byTarget = new Map<Operation, Map<Request, readonly Call[]>>();
   for (const request of requests)
-    for (const [target, calls] of groupBy(request.calls, targetOf))
+    for (const [target, calls] of Map.groupBy(request.calls, targetOf))
       valueAt(byTarget, target, () => new Map()).set(request, calls);
   const frequent = [...byTarget].sort((a, b) => b[1].size - a[1].size);
   const rare = new Set(frequent.slice(MAX_STEPS).map(([target]) => target));

@@ -1,5 +1,5 @@
 /** Applies the limits that the user states, and explains a limit on threads. */
-import { countOf, groupBy, quantilesOf, sumOf } from '../base/collections.ts';
+import { countOf, quantilesOf, sumOf } from '../base/collections.ts';
 import type { Capacity, CapacityOptions, Job, Range } from '../base/estimate.ts';
 import { estimateCapacity } from '../fit/index.ts';
 import type { ComponentType } from './design.ts';
@@ -29,7 +29,7 @@ function waitLevels(jobs: readonly Job[], resolution: number): number[] {
 
 /** Returns whether the recording allows that each request kept one of `size` slots during its calls. */
 function mayBeHeld(jobs: readonly Job[], size: number, { sampling, resolution }: StatedOptions): boolean {
-  const instances = [...groupBy(jobs, ({ instance }) => instance).values()];
+  const instances = [...Map.groupBy(jobs, ({ instance }) => instance).values()];
   const above = sumOf(instances, (own) => countOf(waitLevels(own, resolution), (level) => level > size));
   // The fastest requests did not queue, so they limit how little work there can be.
   const held = (sumOf(jobs, waitOf) + jobs.length * quantilesOf(jobs.map(ownOf))(0.05)) / sampling;
@@ -48,7 +48,7 @@ function possibleThreads(jobs: readonly Job[], cores: number, options: StatedOpt
 function unseenThreads(jobs: readonly Job[], { sampling, resolution }: StatedOptions): Range | undefined {
   const waiting = sumOf(jobs, waitOf);
   if (waiting === 0) return undefined;
-  const instances = [...groupBy(jobs, ({ instance }) => instance).values()];
+  const instances = [...Map.groupBy(jobs, ({ instance }) => instance).values()];
   const peak = quantilesOf(instances.flatMap((own) => waitLevels(own, resolution)))(1);
   const busy = Math.ceil(waiting / sampling / instances.length / lengthOf(jobs));
   return { value: Infinity, low: Math.max(1, peak, busy), high: Infinity };

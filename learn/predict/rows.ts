@@ -1,5 +1,4 @@
 /** Combines runs into predicted rows, and compares a replay with the recording. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { maths } from '../../sim/index.ts';
 import type { Design, RecordedValues } from '../../design/core/design.ts';
 import { sumOf } from '../base/collections.ts';
@@ -35,7 +34,7 @@ const keyOf = ({ kind, name }: Subject): string => `${kind} ${name}`;
 
 function bySubject(runs: readonly Measurement[]): ReadonlyMap<string, readonly MeasuredRow[]> {
   const rows = runs.flatMap((run) => run.rows);
-  return groupBy(rows, keyOf);
+  return Map.groupBy(rows, keyOf);
 }
 
 function intervalOf(metric: Metric, rows: readonly MeasuredRow[] = [], shortness = 1): Range | undefined {

@@ -1,7 +1,7 @@
 /** Identifies the callee of a client span that has no child. */
 import type { Span } from '../base/span.ts';
 import type { Hop } from './clocks.ts';
-import { groupBy, largestGroups } from '../base/collections.ts';
+import { largestGroups } from '../base/collections.ts';
 import { newRequest, type Request } from './request.ts';
 
 /** Returns the request that a client span implies, as if its callee had no spans. */
@@ -21,7 +21,7 @@ const routeOf = (span: Span): string => `${addressOf(span)}\n${span.operation}`;
 
 function usualCallees(hops: readonly Hop[], keyOf: (span: Span) => string): ReadonlyMap<string, Request> {
   const usual = new Map<string, Request>();
-  for (const [key, group] of groupBy(hops, ({ from }) => keyOf(from))) {
+  for (const [key, group] of Map.groupBy(hops, ({ from }) => keyOf(from))) {
     const callees = group.map(({ attempt }) => attempt.callee);
     const [largest] = largestGroups(callees, ({ service, operation }) => `${service}\n${operation}`);
     usual.set(key, largest?.[1][0] as Request);

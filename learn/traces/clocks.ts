@@ -1,7 +1,7 @@
 /** Compares the clocks of callers and callees. A constant difference between two instances has no effect on the results. */
 import type { Micros } from '../../sim/index.ts';
 import type { Span } from '../base/span.ts';
-import { countOf, groupBy, quantilesOf, sumOf } from '../base/collections.ts';
+import { countOf, quantilesOf, sumOf } from '../base/collections.ts';
 import { durationOf, type Attempt, type Request } from './request.ts';
 
 /** An attempt whose callee has a span, and the caller's span that it belongs to. */
@@ -36,7 +36,7 @@ export const resolutionOf = (spans: readonly Span[]): Micros =>
  * request: one after another if they fit, and otherwise side by side.
  */
 export function placeRoundedCalls(requests: readonly Request[]): void {
-  for (const own of groupBy(requests, ({ service }) => service).values()) {
+  for (const own of Map.groupBy(requests, ({ service }) => service).values()) {
     const step = roundingOf(own);
     for (const request of step > 1 ? own : []) {
       const attempts = request.calls.flatMap((call) => (call.isAsync ? [] : call.attempts));
@@ -54,7 +54,7 @@ export function placeRoundedCalls(requests: readonly Request[]): void {
 }
 
 const byInstances = (hops: readonly Hop[]): Iterable<readonly Hop[]> =>
-  groupBy(hops, ({ from, attempt: { callee } }) =>
+  Map.groupBy(hops, ({ from, attempt: { callee } }) =>
     [from.service, from.instance, callee.service, callee.instance, callee.role].join('\n'),
   ).values();
 

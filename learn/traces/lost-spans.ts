@@ -4,7 +4,7 @@
  */
 import type { Micros } from '../../sim/index.ts';
 import type { Span } from '../base/span.ts';
-import { countOf, groupBy, largestGroups, medianOf, quantilesOf, valueAt } from '../base/collections.ts';
+import { countOf, largestGroups, medianOf, quantilesOf, valueAt } from '../base/collections.ts';
 import { durationOf } from './request.ts';
 import { attach, isOutgoing, signatureOf, type SpanNode, type Trace } from './span-node.ts';
 
@@ -49,8 +49,8 @@ export class LostSpans {
   private readonly templates = new Map<string, Template>();
 
   constructor(nodes: readonly SpanNode[]) {
-    for (const [signature, group] of groupBy(nodes, signatureOf)) this.peers.set(signature, peersOf(group));
-    this.parentsByShape = groupBy(
+    for (const [signature, group] of Map.groupBy(nodes, signatureOf)) this.peers.set(signature, peersOf(group));
+    this.parentsByShape = Map.groupBy(
       nodes.filter(({ children }) => children.length > 0),
       ({ children }) => shapeOf(children),
     );
@@ -97,7 +97,7 @@ export class LostSpans {
     if (parents === undefined) return undefined;
     return valueAt(this.templates, shape, () => {
       const usual = largestGroups(parents, signatureOf)[0]?.[1] as SpanNode[];
-      const groups = [...groupBy(usual, ({ span, children }) => instancesOf(span.instance, children))];
+      const groups = [...Map.groupBy(usual, ({ span, children }) => instancesOf(span.instance, children))];
       const byInstances = new Map(groups.map(([instances, group]) => [instances, marginsOf(group)]));
       return { node: usual[0] as SpanNode, margins: marginsOf(usual), byInstances };
     });

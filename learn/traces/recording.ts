@@ -6,7 +6,6 @@ import { withCallersServices } from './client-names.ts';
 import { correctSkew, measureDelays, measureGaps, placeRoundedCalls, resolutionOf, type Hop } from './clocks.ts';
 import { exportMistakes } from './export-mistakes.ts';
 import { plural } from '../../sim/base/text.ts';
-import { groupBy } from '../base/collections.ts';
 import { allRequests, calleeOf, durationOf, endOf, lastAttempt, newRequest, startOf } from './request.ts';
 import type { Attempt, Call, Entry, Recording, Request } from './request.ts';
 import { isOutgoing, type SpanNode } from './span-node.ts';
@@ -73,7 +72,7 @@ function spellingNotes(spans: readonly Span[]): readonly string[] {
       .normalize('NFKC')
       .toLowerCase()
       .replaceAll(/[\p{P}\s]/gu, '');
-  return [...groupBy(new Set(spans.map(({ service }) => service)), keyOf).values()]
+  return [...Map.groupBy(new Set(spans.map(({ service }) => service)), keyOf).values()]
     .filter((names) => names.length > 1)
     .map(
       (names) =>
@@ -83,7 +82,7 @@ function spellingNotes(spans: readonly Span[]): readonly string[] {
 
 /** A few traces that begin at another service, such as housekeeping or fragments, would add a client group of no weight. */
 function withoutStrays(entries: readonly Entry[]): readonly Entry[] {
-  const groups = [...groupBy(entries, ({ request }) => `${request.role} ${request.service}`).values()];
+  const groups = [...Map.groupBy(entries, ({ request }) => `${request.role} ${request.service}`).values()];
   const least = Math.min(MAX_STRAYS, entries.length / 200);
   return groups.some(({ length }) => length >= least) ? groups.filter(({ length }) => length >= least).flat() : entries;
 }

@@ -1,6 +1,6 @@
 /** Links spans to their parents, and finds a parent for those whose own was not recorded. */
 import type { Span } from '../base/span.ts';
-import { groupBy, valueAt } from '../base/collections.ts';
+import { valueAt } from '../base/collections.ts';
 import { LostSpans } from './lost-spans.ts';
 import { durationOf } from './request.ts';
 import { attach, isOrphan, isOutgoing, signatureOf, type SpanNode, type Trace } from './span-node.ts';
@@ -47,7 +47,7 @@ export function spanForest(spans: readonly Span[]): SpanForest {
   }
   const { accidental, rebuilt } = rebuildLostSpans(nodes, traces, callers);
   let adopted = 0;
-  for (const [id, group] of groupBy(nodes.filter(isOrphan), ({ span }) => span.trace)) {
+  for (const [id, group] of Map.groupBy(nodes.filter(isOrphan), ({ span }) => span.trace)) {
     for (const orphan of group.slice(0, MAX_ADOPTIONS)) {
       const parent = likelyParent(orphan.span, traces.get(id) as Trace, callers.get(orphan.span.service));
       if (parent === undefined || (accidental.has(orphan) && parent.span.service !== orphan.span.service)) continue;
@@ -73,23 +73,25 @@ function rebuildLostSpans(
   const orphans = nodes.filter(isOrphan);
   if (orphans.length === 0) return { accidental: new Set(), rebuilt: 0 };
   const lost = new LostSpans(nodes);
-  const roots = groupBy(
+  const roots = Map.groupBy(
     nodes.filter(({ parent }) => parent === undefined),
     ({ span }) => span.trace,
   );
   const rare = orphans.filter((node) => lost.usuallyHasParent(node, roots.get(node.span.trace)?.length === 1));
   const accidental = new Set(rare);
   // A call that usually contains an orphan goes through a service without spans.
-  const searched = [...groupBy(rare, ({ span }) => span.trace).values()].flatMap((all) => all.slice(0, MAX_ADOPTIONS));
-  const byCall = groupBy(searched, ({ span }) => {
+  const searched = [...Map.groupBy(rare, ({ span }) => span.trace).values()].flatMap((all) =>
+    all.slice(0, MAX_ADOPTIONS),
+  );
+  const byCall = Map.groupBy(searched, ({ span }) => {
     const parent = likelyParent(span, traces.get(span.trace) as Trace, callers.get(span.service));
     return parent !== undefined && span.kind === 'server' && isOutgoing(parent.span) ? signatureOf(parent) : undefined;
   });
   for (const [call, group] of byCall)
     if (call !== undefined && 2 * group.length > lost.countOf(call)) for (const node of group) accidental.delete(node);
   let rebuilt = 0;
-  for (const [id, group] of groupBy(accidental, ({ span }) => span.trace)) {
-    const siblings = [...groupBy(group, ({ span }) => span.parent as string)].slice(0, MAX_ADOPTIONS);
+  for (const [id, group] of Map.groupBy(accidental, ({ span }) => span.trace)) {
+    const siblings = [...Map.groupBy(group, ({ span }) => span.parent as string)].slice(0, MAX_ADOPTIONS);
     // The second pass places the spans whose own parent the first one rebuilt.
     for (const [parent, children] of [...siblings, ...siblings])
       if (children.every(isOrphan) && lost.rebuild(parent, children, traces.get(id) as Trace)) rebuilt++;

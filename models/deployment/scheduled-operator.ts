@@ -21,7 +21,6 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/internal.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { readDurable, writeDurableWithRetry } from './durable-value.ts';
 
 /** One call that carries out an action. */
@@ -98,7 +97,7 @@ export function scheduledOperator(
   const actions = options.actions
     .map((action, i) => timedAction(action, `scheduledOperator.actions[${i}]`))
     .toSorted((a, b) => a.at - b.at);
-  const byTarget = groupBy(
+  const byTarget = Map.groupBy(
     actions.flatMap(({ orders }) => orders),
     (order) => order.target.id,
   );

@@ -29,7 +29,6 @@ import {
   type OptionFields,
   type RandomStream,
 } from '../../sim/internal.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import type { HealthReport, NameAnswer, NameQuestion, NameServerProtocol, TrafficOverride } from './dns-protocol.ts';
 import { checkRecord, type AddressRecord, type RoutingPolicy } from './routing-policies.ts';
 import { applyOverride, isDrained, overriddenRouting, recoveredOverrides, setOf } from './traffic-override.ts';
@@ -249,7 +248,7 @@ function chooseSets(
   random: RandomStream,
 ): readonly AddressRecord[] {
   if (records.every(({ set }) => set === undefined)) return routing.choose(records, from, random);
-  const sets = groupBy(records, setOf);
+  const sets = Map.groupBy(records, setOf);
   const firsts = [...sets.values()].map(([first]) => first as AddressRecord);
   return routing.choose(firsts, from, random).flatMap((first) => sets.get(setOf(first)) ?? []);
 }

@@ -8,7 +8,6 @@
  * that has left the ring, is sent to all current owners and deleted once they all have it. Without bootstrap
  * (resizing.ts), this is how a joining node receives its ranges and a leaving node hands off its data.
  */
-import { groupBy } from '../../sim/base/collections.ts';
 import { byName, CallError, copyOf, type Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { entryOf, handedOver, keep, keepDurably, OWN, ownEntries } from '../storage/cell-tables.ts';
@@ -80,7 +79,7 @@ function* batchesOf(
 ): Iterable<Batch> {
   const labelOf = (key: string): string => receiversOf(key).toSorted().join();
   for (let first = 0; first < keys.length; first += size)
-    for (const [label, group] of groupBy(keys.slice(first, first + size), labelOf)) {
+    for (const [label, group] of Map.groupBy(keys.slice(first, first + size), labelOf)) {
       const same = group.filter((key) => labelOf(key) === label);
       if (same[0] !== undefined) yield { keys: same, to: receiversOf(same[0]) };
     }

@@ -5,7 +5,6 @@
  * are aligned, so each interval belongs to one block of each size.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { encodeSamples, type Sample, type SampleChunk } from './time-series-chunk.ts';
 import type { Block, TimeSeriesSettings } from './time-series-state.ts';
 
@@ -84,6 +83,6 @@ export function samplesIn({ series }: Pick<Block, 'series'>): number {
 
 /** Encodes time-ordered samples as one chunk per non-empty interval. */
 export function chunksOf(samples: readonly Sample[], interval: number): readonly SampleChunk[] {
-  const byStart = groupBy(samples, ([time]) => time - (time % interval));
+  const byStart = Map.groupBy(samples, ([time]) => time - (time % interval));
   return [...byStart].map(([start, some]) => encodeSamples(start, some, interval));
 }

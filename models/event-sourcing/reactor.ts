@@ -23,7 +23,6 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/internal.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { succeeds } from '../base/attempt.ts';
 import { advancePosition, hasFollowed, type SubscriptionPosition } from './subscription-position.ts';
 import { nextEvents } from './next-events.ts';
@@ -216,5 +215,5 @@ class EventHandler {
 }
 
 function byStream(events: readonly StoredEvent[]): StoredEvent[][] {
-  return [...groupBy(events, (event) => event.stream).values()];
+  return [...Map.groupBy(events, (event) => event.stream).values()];
 }

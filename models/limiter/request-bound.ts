@@ -10,7 +10,6 @@
 import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import { NEVER, checkOptions, durationText, instantText, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Check, Duration, Micros, Operation, RunView } from '../../sim/index.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { endCheck, held, violated, type CheckOutcome } from '../base/end-check.ts';
 
 /** An upper bound on the requests in any time interval. */
@@ -102,7 +101,7 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
 
 /** Says how many requests each node admitted, if there are several. */
 function byNodes(operations: readonly Operation[]): string {
-  const groups = [...groupBy(operations, ({ node }) => node)];
+  const groups = [...Map.groupBy(operations, ({ node }) => node)];
   if (groups.length < 2 || groups.length > MAX_NODES) return '';
   return ` (${groups.map(([node, { length }]) => `${length} by ${node}`).join(', ')})`;
 }
@@ -111,7 +110,7 @@ const MAX_NODES = 4;
 
 /** Returns the violation with the largest excess, or the earliest of equal ones. */
 function worstBreach(operations: readonly Operation[], bound: RequestBound): Breach | undefined {
-  const byKey = groupBy(
+  const byKey = Map.groupBy(
     operations.toSorted((a, b) => a.completed - b.completed),
     (op) => op.key,
   );

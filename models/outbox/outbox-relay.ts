@@ -24,7 +24,6 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/internal.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import type { CommitRecord } from '../isolation/store-protocol.ts';
@@ -221,5 +220,5 @@ class Relay {
 
 /** Groups events by aggregate, because only the events of one aggregate must stay in order. */
 function byAggregate(events: readonly OutboxEvent[]): readonly (readonly OutboxEvent[])[] {
-  return [...groupBy(events, (event) => event.aggregateid).values()];
+  return [...Map.groupBy(events, (event) => event.aggregateid).values()];
 }

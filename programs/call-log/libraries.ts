@@ -2,7 +2,6 @@
  * Recognises a library, such as an ORM, by how a run has used it: it sends different statements from one line, and the
  * lines of the package that calls it distinguish these statements. A framework that calls a handler does not.
  */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { ProgramCall, SourceFrame } from '../../sim/trace/call-log.ts';
 import { cached } from '../node/project/file-view.ts';
 
@@ -57,7 +56,7 @@ export function skipLibraries(calls: readonly ProgramCall[], frames: readonly So
     const all = new Set(lines.flatMap((index) => [...(names.get(index) ?? [])]));
     return 2 * lines.filter((index) => 2 * variety(index) <= all.size).length > lines.length;
   };
-  const groups = groupBy(crossings.flat(), ({ inner, outer }) => `${inner[0]} ${frames[outer[0]]?.package}`);
+  const groups = Map.groupBy(crossings.flat(), ({ inner, outer }) => `${inner[0]} ${frames[outer[0]]?.package}`);
   const skipped = new Set([...groups.values()].filter(isLibrary).flat());
   return calls.map((call, i) => {
     let located = call;

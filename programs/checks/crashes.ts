@@ -1,5 +1,4 @@
 /** Finds programs that died of an uncaught error or a panic, or that exited with an error before any fault. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { CONNECTION_ERROR } from '../../sim/base/connection-errors.ts';
 import type { RouteWarning } from '../../sim/check/core/default-checks.ts';
 import type { Witness } from '../../sim/internal.ts';
@@ -58,7 +57,7 @@ export function findCrash(run: EndedRun): Finding {
   const isObserved =
     tested.length > 0 && tested.length === programs.length && tested.every(({ exits }) => exits.crashes.length === 0);
   crashes.sort((a, b) => a.at - b.at);
-  const alike = groupBy(crashes, ({ kind, subject }) => `${kind} ${subject}`);
+  const alike = Map.groupBy(crashes, ({ kind, subject }) => `${kind} ${subject}`);
   if (alike.size > 0) return [...alike.values()].map(([first]) => first as Problem);
   return isObserved ? 'no process ended with an uncaught error' : undefined;
 }

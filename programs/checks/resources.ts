@@ -1,5 +1,4 @@
 /** Finds resources whose creation was acknowledged, and that are gone although no request can have removed them. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
 import { routeOf, sessionLogsOf, succeeded, type Exchange, type SessionLog } from '../clients/sessions/exchange.ts';
 import { hasSettled, type EndedRun, type Finding, type Problem } from './ended-run.ts';
@@ -64,8 +63,8 @@ function mayHaveRemoved(one: Exchange, life: Life, ancestors: ReadonlySet<string
 }
 
 function livesIn({ exchanges, closed }: SessionLog, all: readonly Exchange[]): readonly Life[] {
-  const byKey = groupBy(all, ({ resource }) => resource?.key);
-  const byRequest = groupBy(exchanges, ({ session, request }) => `${session} ${request.method} ${request.path}`);
+  const byKey = Map.groupBy(all, ({ resource }) => resource?.key);
+  const byRequest = Map.groupBy(exchanges, ({ session, request }) => `${session} ${request.method} ${request.path}`);
   return exchanges.flatMap((creation) => {
     const { readBack, session, status } = creation;
     // With 202, the service may still reject the request.

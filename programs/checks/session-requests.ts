@@ -2,7 +2,6 @@
 import { truncate } from '../../sim/base/text.ts';
 import { statementLogOf } from '../hosting/statement-log.ts';
 import { partitionPoint } from '../../sim/base/binary-search.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
 import { isWrite, routeOf, sessionLogsOf, type Exchange } from '../clients/sessions/exchange.ts';
 import { programsOf, type EndedRun } from './ended-run.ts';
@@ -23,7 +22,7 @@ export function faultlessExchanges(run: EndedRun): readonly Exchange[] | undefin
 }
 
 export const byRoute = (exchanges: readonly Exchange[]): ReadonlyMap<string, readonly Exchange[]> =>
-  groupBy(exchanges, routeOf);
+  Map.groupBy(exchanges, routeOf);
 
 export const endOf = ({ end }: Exchange): Micros => end ?? Infinity;
 export const isRead = ({ request }: Exchange): boolean => !isWrite(request);

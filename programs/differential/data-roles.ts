@@ -1,5 +1,4 @@
 /** Decides from the executions of a survey which data is bookkeeping. Names play no part in it. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
 import { SECOND } from '../clients/sessions/session.ts';
 import { isWriteStep } from '../clients/sessions/step-resources.ts';
@@ -42,7 +41,7 @@ function decidingCalls(sample: Sample): GatedCall[] {
 /** Returns the tables that only get new rows, and on which no write depends. */
 function appendedTables(samples: readonly Sample[]): string[] {
   const inputs = footprintOf(samples.flatMap(decidingCalls)).reads;
-  const changes = groupBy(
+  const changes = Map.groupBy(
     samples.flatMap(({ execution }) => execution.changes),
     ({ table }) => table,
   );
@@ -124,7 +123,7 @@ const changedCells = ({ operation, execution }: Sample): ChangedCell[] =>
 /** Returns the columns that reads change, if requests only ever add 1 to them or a middleware changes them. */
 function countersAmong(cells: readonly ChangedCell[]): string[] {
   const counting = cells.filter(({ change, operation }) => change.before !== undefined || !isWriteStep(operation.step));
-  return [...groupBy(counting, ({ name }) => name)].flatMap(([name, own]) => {
+  return [...Map.groupBy(counting, ({ name }) => name)].flatMap(([name, own]) => {
     const reads = own.filter(({ operation }) => !isWriteStep(operation.step));
     const routes = new Set(reads.map(({ operation }) => operation.route)).size;
     const addsOne = own.every(({ change, column }) => increaseOf(change, column) === 1);
@@ -170,7 +169,7 @@ function* stateTimes(batch: Batch, updates: readonly ChangedCell[], calls: reado
   const selectors = namesOf(times.filter((cell) => calls.some((call) => selectsBy(call, cell))));
   const renewed = namesOf(times.filter(({ change, column }) => (cellsOf(change.before).get(column) ?? null) !== null));
   const isSetOnce = ({ name }: ChangedCell): boolean => !selectors.includes(name) && !renewed.includes(name);
-  for (const [operation, own] of groupBy(times, (cell) => cell.operation)) {
+  for (const [operation, own] of Map.groupBy(times, (cell) => cell.operation)) {
     if (!own.some(isSetOnce)) continue;
     const repeated = yield* batch.attempt(operation.route, () => renewedBy(lab, operation));
     renewed.push(...(repeated?.value ?? namesOf(own)));

@@ -1,5 +1,4 @@
 /** Finds the rows that a periodic job leaves alone, in the tables and columns that it changes. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import { textOf } from '../clients/sessions/template.ts';
@@ -22,7 +21,7 @@ function valuesByPlace(changes: readonly ServiceChange[]): Map<string, string> {
     [placeOf(change), String(change.after === undefined)],
     ...setCells(change).map(([column, value]) => [placeOf(change, column), textOf(value)]),
   ]);
-  return new Map([...groupBy(entries, ([place = '']) => place)].map(([place, own]) => [place, own.sort().join()]));
+  return new Map([...Map.groupBy(entries, ([place = '']) => place)].map(([place, own]) => [place, own.sort().join()]));
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Describes how an execution differs from the allowed ones. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { truncate } from '../../sim/base/text.ts';
 import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
 import type { DifferingCell, ExperimentCall, ExperimentEvidence } from '../../sim/world/experiment.ts';
@@ -72,40 +71,42 @@ export function differingCells(
   });
   const placeOf = (fact: Fact): string =>
     JSON.stringify([fact.change.table, isNew(fact) || fact.change.identity, fact.column]);
-  const cells = [...groupBy([...surplus, ...missing], placeOf)].flatMap(([place, [fact, ...rest]]): DifferingCell[] => {
-    const { change, column } = fact as Fact;
-    const { table, key = '', kind } = change;
-    const at = (facts: Fact[]): Fact[] => facts.filter((one) => placeOf(one) === place);
-    if (column !== undefined) {
-      const old = textOf(cellsOf(change.before).get(column) ?? null);
-      const isRemoval = ({ change: one }: Fact): boolean =>
-        one.table === table && one.identity === change.identity && one.after === undefined;
-      const valueIn = (facts: Fact[]): string =>
-        at(facts)[0]?.cells.get(column) ?? (facts.some(isRemoval) ? 'deleted' : old);
-      return [cell({ table, row: key, column }, valueIn)];
-    }
-    if (!isNew(fact as Fact))
-      return [
-        cell({ table, row: key || rowText(fact as Fact) }, (facts) => (at(facts).length > 0 ? 'deleted' : 'kept')),
-      ];
-    const twin = at([...missing])[0];
-    if (twin === undefined || at([...surplus]).length !== at([...missing]).length || rest.length === 0) {
-      const count = ({ length }: Fact[]): string => `${length} new ${NOUNS[kind]}${length === 1 ? '' : 's'}`;
-      return [cell({ table, row: rowText(fact as Fact) }, (facts) => count(at(facts)))];
-    }
-    const { cells: found } = fact as Fact;
-    const columns = [...new Set([...found.keys(), ...twin.cells.keys()])].filter(
-      (name) => twin.cells.get(name) !== found.get(name),
-    );
-    return columns.map((name) =>
-      cell({ table, row: `the new ${NOUNS[kind]}s`, column: name }, (facts) =>
-        at(facts)
-          .map(({ cells: values }) => values.get(name) ?? 'null')
-          .sort()
-          .join(' and '),
-      ),
-    );
-  });
+  const cells = [...Map.groupBy([...surplus, ...missing], placeOf)].flatMap(
+    ([place, [fact, ...rest]]): DifferingCell[] => {
+      const { change, column } = fact as Fact;
+      const { table, key = '', kind } = change;
+      const at = (facts: Fact[]): Fact[] => facts.filter((one) => placeOf(one) === place);
+      if (column !== undefined) {
+        const old = textOf(cellsOf(change.before).get(column) ?? null);
+        const isRemoval = ({ change: one }: Fact): boolean =>
+          one.table === table && one.identity === change.identity && one.after === undefined;
+        const valueIn = (facts: Fact[]): string =>
+          at(facts)[0]?.cells.get(column) ?? (facts.some(isRemoval) ? 'deleted' : old);
+        return [cell({ table, row: key, column }, valueIn)];
+      }
+      if (!isNew(fact as Fact))
+        return [
+          cell({ table, row: key || rowText(fact as Fact) }, (facts) => (at(facts).length > 0 ? 'deleted' : 'kept')),
+        ];
+      const twin = at([...missing])[0];
+      if (twin === undefined || at([...surplus]).length !== at([...missing]).length || rest.length === 0) {
+        const count = ({ length }: Fact[]): string => `${length} new ${NOUNS[kind]}${length === 1 ? '' : 's'}`;
+        return [cell({ table, row: rowText(fact as Fact) }, (facts) => count(at(facts)))];
+      }
+      const { cells: found } = fact as Fact;
+      const columns = [...new Set([...found.keys(), ...twin.cells.keys()])].filter(
+        (name) => twin.cells.get(name) !== found.get(name),
+      );
+      return columns.map((name) =>
+        cell({ table, row: `the new ${NOUNS[kind]}s`, column: name }, (facts) =>
+          at(facts)
+            .map(({ cells: values }) => values.get(name) ?? 'null')
+            .sort()
+            .join(' and '),
+        ),
+      );
+    },
+  );
   const rankOf = ({ column, actual: value }: DifferingCell): number =>
     column === undefined ? 1 : [GENERATED, NOW, 'null'].includes(value) ? 2 : 0;
   return cells.sort((a, b) => rankOf(a) - rankOf(b));

@@ -1,5 +1,4 @@
 /** Finds the counters that only hand out ids, as a sequence does. A failed request may leave a gap in one. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import { textOf } from '../clients/sessions/template.ts';
@@ -46,7 +45,7 @@ function isStored({ table, by, to }: Raised, { changes, calls }: Execution): boo
             .includes(column),
       ),
     );
-  return [...groupBy(cells, ({ own, column }) => dataName(own, column)).values()].some((same) => {
+  return [...Map.groupBy(cells, ({ own, column }) => dataName(own, column)).values()].some((same) => {
     // An id may have a prefix, as in INV-0007.
     const numbers = same.map(({ value }) => Number(/\d+$/.exec(textOf(value))?.[0]));
     return Array.from({ length: by }, (_, i) => to - i).every((one) => numbers.includes(one));
@@ -63,7 +62,7 @@ export function* idCountersAmong(
   const read = footprintOf(calls.filter((call) => !mayWrite(call))).reads;
   const uses = samples.flatMap((sample) => raisedIn(sample.execution).map((raised) => ({ ...sample, raised })));
   const found: string[] = [];
-  for (const [name, own] of groupBy(uses, ({ raised }) => raised.name)) {
+  for (const [name, own] of Map.groupBy(uses, ({ raised }) => raised.name)) {
     if (
       !own.every(({ raised, execution }) => raised.by === 1 && !read.has(raised.table) && isStored(raised, execution))
     )

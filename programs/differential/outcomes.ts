@@ -2,7 +2,6 @@
  * Compares the changes of executions. A column is generated if it differs between repetitions of one execution, as ids,
  * times and tokens do. Of such a column, only the presence of a value counts, and for a time its distance.
  */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Change, Row } from '../clients/load/service-state.ts';
 import { textOf } from '../clients/sessions/template.ts';
 import type { Execution } from './lab.ts';
@@ -96,7 +95,7 @@ export class Comparison {
   /** Learns from two repetitions of one execution. */
   learn(first: Outcome, second: Outcome): void {
     const [a = [], b = []] = [first, second].map(({ changes }) => changes.filter((one) => this.isCompared(one)));
-    const counts = [a, b].map((changes) => groupBy(changes, ({ table }) => table));
+    const counts = [a, b].map((changes) => Map.groupBy(changes, ({ table }) => table));
     for (const { table } of [...a, ...b])
       if (counts[0]?.get(table)?.length !== counts[1]?.get(table)?.length) this.unstable.add(table);
     for (const column of this.differingColumns([first, second], (_change, _path, value) => textOf(value)))
@@ -120,7 +119,7 @@ export class Comparison {
           .filter(([path]) => !this.ignores(change) && !this.ignores(change, path))
           .map(([path, value]) => [columnOf(change, path), format(change, path, value, dates)]),
       );
-      return groupBy(cells, ([column = '']) => column);
+      return Map.groupBy(cells, ([column = '']) => column);
     });
     return values
       .flatMap((one) => [...one.keys()])
@@ -139,7 +138,7 @@ export class Comparison {
   }
 
   differenceOf(actual: Outcome, expected: Outcome, omits?: Omits): Difference {
-    const left = groupBy(this.factsOf(expected, omits), identityOf);
+    const left = Map.groupBy(this.factsOf(expected, omits), identityOf);
     const surplus = this.factsOf(actual, omits).filter((fact) => left.get(identityOf(fact))?.pop() === undefined);
     return { surplus, missing: [...left.values()].flat() };
   }

@@ -1,5 +1,4 @@
 /** Chooses the pairs of requests to race: the same one twice, on other resources, by two users, and at a boundary. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';
 import { OTHER_USER } from '../clients/exploration/visitor.ts';
 import type { Task } from '../clients/sessions/task.ts';
@@ -89,7 +88,7 @@ export class RaceSearch {
       const serial = yield* this.race(script, false);
       if (serial !== undefined && acceptsBoth(serial)) unlimited.push(script);
     }
-    const kinds = groupBy(unlimited, (script) => `${secondOf(script).user} ${resourcesOf(secondOf(script))}`);
+    const kinds = Map.groupBy(unlimited, (script) => `${secondOf(script).user} ${resourcesOf(secondOf(script))}`);
     for (const alike of [...kinds.values()].slice(0, MAX_BOUNDED)) {
       // An idempotent request reaches no limit together with its own duplicate.
       const script = alike.find(({ b }) => b !== 'same') ?? (alike[0] as Script);

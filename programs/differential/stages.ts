@@ -1,5 +1,4 @@
 /** The saved states after the login and after each step of a preparation. Scripts share those of their common steps. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
 import { Player } from '../clients/exploration/player.ts';
 import { Party, type Service } from '../clients/exploration/visitor.ts';
@@ -114,7 +113,7 @@ export class Stages {
       const expiresAt = Math.min(stage.expiresAt, yield* send(player, step), world.now + MAX_AGE);
       const identities = new Map(stage.identities);
       const created = changesSince(stage).filter(({ before }) => before === undefined);
-      for (const own of groupBy(created, ({ table }) => table).values())
+      for (const own of Map.groupBy(created, ({ table }) => table).values())
         for (const [n, change] of own.entries()) identities.set(itemOf(change), `step ${this.stack.length}, item ${n}`);
       stage = { ...this.save(), step: JSON.stringify(step), player, preparedAt: world.now, expiresAt, identities };
       this.stack.push(stage);

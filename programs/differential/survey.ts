@@ -1,5 +1,4 @@
 /** Learns what the programs do when they are idle, and what each operation reads and writes. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { SECOND } from '../clients/sessions/session.ts';
 import { isWriteStep } from '../clients/sessions/step-resources.ts';
 import type { Task } from '../clients/sessions/task.ts';
@@ -121,7 +120,7 @@ export class Survey {
     const writing = this.reads.samples.filter(({ execution }) =>
       this.factsOf(execution).some((fact) => !isNew(fact) || footprintOf(execution.calls).reads.has(fact.change.table)),
     );
-    const alike = groupBy(writing, ({ execution: { calls } }) =>
+    const alike = Map.groupBy(writing, ({ execution: { calls } }) =>
       traceOf(calls.slice(0, calls.findLastIndex(mayWrite) + 1)),
     );
     return [...alike.values()].map(([first]) => (first as Sample).operation);

@@ -27,7 +27,8 @@ export const isTrue = (value: unknown): boolean => /^(?:true|y|yes|on)$/i.test(t
 
 export const unique = <T>(items: Iterable<T>): T[] => [...new Set(items)];
 
-export function groupBy<T, K>(items: Iterable<T>, keysOf: (item: T) => readonly K[]): Map<K, T[]> {
+/** Like `Map.groupBy`, for items that belong to several groups. */
+export function groupByEach<T, K>(items: Iterable<T>, keysOf: (item: T) => readonly K[]): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {
     for (const key of unique(keysOf(item))) {

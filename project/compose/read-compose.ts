@@ -5,7 +5,7 @@ import {
   countOf,
   fieldsOf,
   formatList,
-  groupBy,
+  groupByEach,
   listAt,
   quantityOf,
   textAt,
@@ -110,7 +110,7 @@ function resolver(workloads: readonly Workload[], { services }: Project): System
     const networks = Object.keys(keyed(at(services[name], 'networks')));
     return networks.length === 0 ? ['default'] : networks;
   };
-  const byHost = groupBy(workloads, ({ name }) => {
+  const byHost = groupByEach(workloads, ({ name }) => {
     const service = services[name];
     const aliases = Object.values(keyed(at(service, 'networks'))).flatMap((network) => listAt(network, 'aliases'));
     const hosts = [name, `tasks.${name}`, at(service, 'container_name'), at(service, 'hostname'), ...aliases];
@@ -174,7 +174,7 @@ function labelRoutes(image: string, services: readonly (readonly [string, unknow
     if (textOf(labels['traefik.enable']) === 'false' || !keys.some((key) => key.startsWith(proxy))) return [];
     return [keys.map((key) => /^traefik\.http\.services\.([^.]+)/.exec(key)?.[1]).find(Boolean) ?? name];
   };
-  return [...groupBy(services, routeNames)].map(([name, members]) => ({
+  return [...groupByEach(services, routeNames)].map(([name, members]) => ({
     name,
     hosts: members.map(([member]) => member),
     source: proxy === 'nginx-proxy' ? 'VIRTUAL_HOST' : 'labels',

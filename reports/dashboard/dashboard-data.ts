@@ -2,7 +2,6 @@
  * Builds the data of a dashboard from the result of a run. It is plain data, and its size does not depend on the number
  * of requests.
  */
-import { groupBy } from '../../sim/base/collections.ts';
 import { chooseBins, peakOf, type Series, type TimeBins } from '../base/time-bins.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
@@ -183,7 +182,7 @@ function allClients(clients: readonly Subject[], nodes: readonly string[], run: 
 
 function endpointsOf(nodes: readonly string[], { bins, requests, slos }: Run): Pick<Subject, 'endpoints'> {
   const named = nodes.flatMap((node) => requests.get(node)?.filter(({ endpoint }) => endpoint !== undefined) ?? []);
-  const endpoints = [...groupBy(named, ({ endpoint = '' }) => endpoint)].map(([name, own]): Subject => ({
+  const endpoints = [...Map.groupBy(named, ({ endpoint = '' }) => endpoint)].map(([name, own]): Subject => ({
     name,
     nodes: [],
     requests: recordedRequests(bins, [own]),

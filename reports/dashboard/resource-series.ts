@@ -9,7 +9,6 @@ import {
   type Series,
   type TimeBins,
 } from '../base/time-bins.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import type { NamedGauge, NodeMetrics } from '../summary/node-metrics.ts';
 import { BYPASSED } from '../summary/incoming-load.ts';
 import { identify, limitedResources, qualifiedName } from '../summary/limited-resources.ts';
@@ -101,7 +100,7 @@ function usagesOf({ bins, metrics, nodes }: Source): readonly Usage[] {
 }
 
 function utilisationOf(source: Source): readonly NamedSeries[] {
-  const resources = [...groupBy(usagesOf(source), ({ resource }) => labelOf(resource, source.componentOf))];
+  const resources = [...Map.groupBy(usagesOf(source), ({ resource }) => labelOf(resource, source.componentOf))];
   const lines = highest(resources.map(([name, usages]) => ({ name, values: meanUtilisation(usages) })));
   const [name, usages = []] = resources.find(([label]) => label === lines[0]?.name) ?? [];
   if (usages.length < 2) return lines;
@@ -132,7 +131,7 @@ function queueLengths({ bins, metrics, nodes, componentOf }: Source): readonly N
   const nameOf = ({ name }: NamedGauge): string =>
     name.endsWith('.queue') ? `waiting for ${labelOf(name.slice(0, -'.queue'.length), componentOf)}` : 'waiting';
   return highest(
-    [...groupBy(gauges, nameOf)].map(([name, same]) => ({ name, values: levels(bins, same).map(compact) })),
+    [...Map.groupBy(gauges, nameOf)].map(([name, same]) => ({ name, values: levels(bins, same).map(compact) })),
   );
 }
 

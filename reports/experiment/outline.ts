@@ -1,5 +1,4 @@
 /** The status, the findings and the warnings of a command that measures a scenario in many runs. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { intendedLine } from '../../sim/base/diagnostics/exceptions.ts';
 import {
   isAdvice,
@@ -32,7 +31,7 @@ function labelled<Note extends { readonly message: string }>(
   keyOf: (note: Note) => string,
 ): Note[] {
   const all = configurations.flatMap((one) => (notesIn(one) ?? []).map((note) => ({ note, label: one.label })));
-  return [...groupBy(all, ({ note }) => keyOf(note)).values()].map((same) => {
+  return [...Map.groupBy(all, ({ note }) => keyOf(note)).values()].map((same) => {
     const [first, ...others] = new Set(same.map(({ label }) => label));
     const { note } = same[0] as (typeof all)[number];
     const more = others.length > MAX_LABELS ? ` and ${others.length - MAX_LABELS} more` : '';

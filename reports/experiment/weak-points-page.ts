@@ -1,6 +1,5 @@
 /** The HTML report of a scan for single points of failure. It contains no scripts. */
 import { printable } from '../../explain/base/printable.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import type { InjectedFaultKind } from '../../sim/experiment/injected-faults.ts';
 import type { FaultImpact } from '../../sim/experiment/weak-points.ts';
 import { documentOf } from '../html/document.ts';
@@ -65,7 +64,7 @@ const COLUMNS: Readonly<Record<InjectedFaultKind, string>> = {
 
 /** Renders one row for each component, ordered by its worst fault. */
 function grid(damages: readonly FaultImpact[]): Markup {
-  const byPart = groupBy(damages, componentText);
+  const byPart = Map.groupBy(damages, componentText);
   const rows = [...byPart].map(([part, own]) => [
     part,
     ...Object.keys(COLUMNS).map((column) => cell(own.find(({ kind }) => kind === column))),

@@ -4,7 +4,6 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import { groupBy } from '../../sim/base/collections.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { checkOptions, type OptionFields } from '../../sim/base/options.ts';
 import type { Micros } from '../../sim/base/time.ts';
@@ -72,7 +71,7 @@ export function* otlpParts(result: RunResult, options: OtlpOptions): Generator<s
   const scope = JSON.stringify({ name: 'orrery', version: result.version });
   let separator = '';
   yield '{"resourceSpans":[';
-  for (const [node, list] of groupBy(within(spans, conventions, from, to), (span) => span.node)) {
+  for (const [node, list] of Map.groupBy(within(spans, conventions, from, to), (span) => span.node)) {
     const resource = attributesText({
       'service.name': conventions.services.get(node) ?? node,
       'service.instance.id': node,

@@ -2,7 +2,6 @@
  * The HTML index of a suite: a gallery of runs by topic, with unexpected results first and each broken design beside
  * its correct variants. Only the search box needs a script. The style sheet implements the outcome filter.
  */
-import { groupBy } from '../../sim/base/collections.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { counted, grouped } from '../../explain/base/quantity.ts';
 import { groupByTopic, type Topic } from '../base/scenario-topics.ts';
@@ -211,5 +210,5 @@ function variantGroups(entries: Entries): GroupOf {
 }
 
 function groupVariants(entries: Entries, groupOf: GroupOf): readonly Entries[] {
-  return [...groupBy(entries, groupOf).values()];
+  return [...Map.groupBy(entries, groupOf).values()];
 }

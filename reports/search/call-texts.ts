@@ -1,5 +1,4 @@
 /** Lists the calls that a systematic search has failed, and in which ways. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { CallCoverage, CallFailure, CallResult } from '../../sim/search/coverage/call-coverage.ts';
 import { counted } from '../../explain/base/quantity.ts';
@@ -59,7 +58,7 @@ export const untestedCalls = (calls: readonly CallCoverage[]): readonly Warning[
     const open = resultsOf(call).flatMap((result, i) =>
       isCovered(result) ? [] : { ...result, way: CALL_HEADS[i + 1] },
     );
-    return [...groupBy(open, reasonOf)].map(([reason, some]) => {
+    return [...Map.groupBy(open, reasonOf)].map(([reason, some]) => {
       const ways = some.length === WAYS.length ? '' : ` [${some.map(({ way }) => way).join(', ')}]`;
       return untested(some[0]?.code ?? 'call-not-failed', callText(call) + ways, reason);
     });
@@ -85,7 +84,7 @@ function markLines(calls: readonly CallCoverage[]): readonly string[] {
 }
 
 export function callSection(calls: readonly CallCoverage[]): Section {
-  const uncovered = [...groupBy(untestedCalls(calls), ({ message }) => message)].map(([reason, some]) => {
+  const uncovered = [...Map.groupBy(untestedCalls(calls), ({ message }) => message)].map(([reason, some]) => {
     const all = some.map(({ subject }) => subject).join('; ');
     return caveatBlock('', `${reason}: ${all}`, [
       `${reason} (${some.length > 2 ? counted(some.length, 'call') : all})`,

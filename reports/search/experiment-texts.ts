@@ -1,5 +1,4 @@
 /** Formats the experiments of a search. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
 import { ignoreLine } from '../../sim/base/ignore-line.ts';
 import { onePerSubject, warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
@@ -48,15 +47,15 @@ export function untestedTexts(
   untested: ExperimentSummary['untested'],
   list = (subjects: readonly string[]): string => subjects.join(', '),
 ): string[] {
-  return [...groupBy(untested, ({ reason }) => reason)].map(([reason, gaps]) => {
-    const subjects = [...groupBy(gaps, ({ subject }) => subject)].map(([subject, own]) => {
+  return [...Map.groupBy(untested, ({ reason }) => reason)].map(([reason, gaps]) => {
+    const subjects = [...Map.groupBy(gaps, ({ subject }) => subject)].map(([subject, own]) => {
       const topics = own.flatMap(({ oracle }) => (oracle === undefined ? [] : TOPICS[oracle]));
       return {
         text: own[0]?.isData ? subject : subjectText(subject),
         scope: topics.length < own.length ? '' : ` (${topics.sort().join(', ')})`,
       };
     });
-    const groups = [...groupBy(subjects, ({ scope }) => scope)].map(
+    const groups = [...Map.groupBy(subjects, ({ scope }) => scope)].map(
       ([scope, own]) => list(own.map(({ text }) => text)) + scope,
     );
     return `${reason}: ${groups.join('; ')}`;

@@ -1,5 +1,4 @@
 /** The failures that the report of a search presents, each with its example and its triggers. */
-import { groupBy } from '../../sim/base/collections.ts';
 import { failureGroups, isRough, isSloMiss, type FailureGroup } from '../../sim/search/results/groups.ts';
 import type { FaultTarget } from '../../sim/search/trials/fault-places.ts';
 import { headingText, whenText } from './finding-text.ts';
@@ -84,7 +83,7 @@ export function groupEntries(all: readonly FindingEntry[]): readonly GroupEntry[
     const id = `failure-${i + 1}`;
     const entries = findings.map((finding) => byFinding.get(finding) as FindingEntry);
     const rows = withoutClientFaults(entries.flatMap(triggersOf));
-    const triggers = [...groupBy(rows, ({ name }) => name).values()].map((alike, k) => ({
+    const triggers = [...Map.groupBy(rows, ({ name }) => name).values()].map((alike, k) => ({
       ...(alike[0] as Row),
       id: `${id}-${k + 1}`,
       checks: checksOf(rows).filter((check) => alike.some((row) => violates(row, check))),

@@ -3,7 +3,6 @@ import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import { withoutLabel } from '../../explain/facts/fault-role.ts';
 import { withTiming } from '../../explain/facts/fault-window.ts';
 import { brief, withSourceLine } from '../../explain/facts/headline.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { isSloMiss, kindKey } from '../../sim/search/results/groups.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
 import {
@@ -130,7 +129,7 @@ function joinedViolations({ entries, checks, example: { finding: example } }: Gr
   const others = entries.filter(({ finding }) => !shown.includes(kindKey(finding)) && !isSloMiss(finding));
   return [
     ...own.map(({ property, message }) => sentence(`violates “${property}”: ${message}`)),
-    ...[...groupBy(others, ({ finding }) => kindKey(finding)).values()].flatMap((alike) => {
+    ...[...Map.groupBy(others, ({ finding }) => kindKey(finding)).values()].flatMap((alike) => {
       const { finding, replayCommand } = alike[0] as FindingEntry;
       return [
         sentence(`another run violates “${finding.property}”: ${finding.message}`),

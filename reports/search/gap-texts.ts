@@ -1,5 +1,4 @@
 /** Formats the coverage gaps of a search: the kinds of fault that never affected a component. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { untested } from '../model/report.ts';
 import type { UnexercisedCell } from '../../sim/search/coverage/coverage.ts';
@@ -35,7 +34,7 @@ function gapsOf({ gaps, strategy, coverage, components = {} }: SearchSummary): r
   const running = gaps.cells.filter(
     ({ family, role, phase }) => !NOT_RUNNING.has(phase) && (!isCustom(role) || AFFECT_ANY_CODE.has(family)),
   );
-  return [...groupBy(running, ({ family, role }) => `${family} ${role}`).values()].flatMap((cells) => {
+  return [...Map.groupBy(running, ({ family, role }) => `${family} ${role}`).values()].flatMap((cells) => {
     const { family, role } = cells[0] as UnexercisedCell;
     const observed = Object.keys(coverage.phases[role] ?? {}).filter((phase) => !NOT_RUNNING.has(phase));
     const phases = new Set(cells.map((cell) => (targetText(cell) === role ? 'running' : cell.phase)));
@@ -58,7 +57,7 @@ export const untestedFaults = (summary: SearchSummary): Warning[] =>
 
 /** Lists all gaps: `db (while primary): no crash or pause fault`. */
 export const gapTexts = (summary: SearchSummary): string[] =>
-  [...groupBy(gapsOf(summary), ({ target }) => target)].map(
+  [...Map.groupBy(gapsOf(summary), ({ target }) => target)].map(
     ([target, own]) => `${target}: no ${anyOf(own.map(({ fault }) => fault))} fault`,
   );
 
@@ -66,7 +65,7 @@ export const gapTexts = (summary: SearchSummary): string[] =>
 export function gapLine(summary: SearchSummary, of: 'all' | 'custom nodes' | 'models' = 'all'): string[] {
   const gaps = gapsOf(summary).filter(({ isCustom }) => of === 'all' || isCustom === (of === 'custom nodes'));
   const textOf = (some: readonly Gap[]): string =>
-    [...groupBy(some, ({ fault }) => fault)]
+    [...Map.groupBy(some, ({ fault }) => fault)]
       .map(([fault, own]) => `${fault} of ${own.map(({ target }) => target).join(', ')}`)
       .join('; ');
   let shown = 1;

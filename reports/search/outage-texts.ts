@@ -1,6 +1,5 @@
 /** The outages of a search: that of a finding, and the table of all single failures. */
 import { counted, grouped, length } from '../../explain/base/quantity.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { s } from '../../sim/base/time.ts';
 import type { FailureOutage } from '../../sim/search/coverage/failure-outages.ts';
 import type { Finding, SearchSummary } from '../../sim/search/results/summary.ts';
@@ -77,7 +76,9 @@ export function outageSections({ coverage: { outages = [] } }: SearchSummary): r
       ({ outage: a }, { outage: b }) =>
         Number(a.end === 'by itself') - Number(b.end === 'by itself') || b.lengthUs - a.lengthUs,
     );
-  const rows = [...groupBy(harmful, ({ target }) => target).values()].flatMap((all) => all.slice(0, 1).map(cellsOf));
+  const rows = [...Map.groupBy(harmful, ({ target }) => target).values()].flatMap((all) =>
+    all.slice(0, 1).map(cellsOf),
+  );
   const widths = HEADS.map((_, i) => Math.max(...[HEADS, ...rows].map((row) => row[i]?.length ?? 0)));
   const lines = [HEADS, ...rows].map((row) =>
     row

@@ -1,7 +1,6 @@
 /** The table of the triggers of a failure. */
 import { counted } from '../../explain/base/quantity.ts';
 import { brief } from '../../explain/facts/headline.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { isSloMiss } from '../../sim/search/results/groups.ts';
 import { listBlock, type Block } from '../model/report.ts';
 import type { GroupEntry, TriggerRow } from './failure-groups.ts';
@@ -59,7 +58,7 @@ function placeOf({ targets }: TriggerRow): string {
 
 /** Lists for each component the kinds of fault under which an SLO is missed. */
 function missLines({ triggers, checks }: GroupEntry): readonly string[] {
-  const rows = [...groupBy(triggers, placeOf)].map(([place, own]): [string, string] => {
+  const rows = [...Map.groupBy(triggers, placeOf)].map(([place, own]): [string, string] => {
     const faults = own.map(
       (one) => distinct(one.targets.map(({ family }) => faultNoun(family))).join(' + ') || triggerName(one),
     );
@@ -79,7 +78,7 @@ export function triggerBlocks(group: GroupEntry): readonly Block[] {
   const { triggers, example, checks } = group;
   if (triggers.length < 2) return [];
   const isMiss = isSloMiss(example.finding);
-  const listed = isMiss ? [...groupBy(triggers, placeOf).values()].flat() : triggers.slice(1);
+  const listed = isMiss ? [...Map.groupBy(triggers, placeOf).values()].flat() : triggers.slice(1);
   const others = `${listed.length} more, which may have ${listed.length === 1 ? 'another cause' : 'other causes'}`;
   const intro = isMiss ? 'these faults are enough to miss an SLO, and others may be:' : `${others}:`;
   const lines = isMiss ? missLines(group) : triggerLines(listed);

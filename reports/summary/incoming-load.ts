@@ -1,5 +1,5 @@
 /** Measures how the requests of a component are spread over its instances, and the lookups that a cache did not answer. */
-import { groupBy, sum } from '../../sim/base/collections.ts';
+import { sum } from '../../sim/base/collections.ts';
 import { phaseRank } from '../../sim/base/phases.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -19,7 +19,7 @@ const loadByCallee = memoize((result: RunResult): ReadonlyMap<string, readonly L
   const components = componentsByNode(result);
   const isLoad = ({ from, to }: LinkTraffic): boolean =>
     !control.has(from) && !isPolling(components.get(from), components.get(to));
-  return groupBy((result.traffic?.links ?? []).filter(isLoad), ({ to }) => to);
+  return Map.groupBy((result.traffic?.links ?? []).filter(isLoad), ({ to }) => to);
 });
 
 /** Returns the links that bring load to each instance. Calls between the instances are replication, not load. */
@@ -71,7 +71,7 @@ export function hitRateOf(result: RunResult, nodes: readonly string[], metrics: 
 function unansweredBy(result: RunResult, nodes: readonly string[], answered: number, metrics: NodeMetrics): number {
   const failures = (links: readonly LinkTraffic[]): number => totalOf(links, 'failed', 'timedOut', 'refused');
   const incoming = incomingLinks(result, nodes).flat();
-  const callers = groupBy(incoming, ({ from }) => from);
+  const callers = Map.groupBy(incoming, ({ from }) => from);
   if (metrics.total([...callers.keys()], 'loads') === 0) {
     // The requests to a proxy are not all lookups, so lost ones count in the same proportion as the others.
     const lost = totalOf(incoming, 'lost');
@@ -80,7 +80,7 @@ function unansweredBy(result: RunResult, nodes: readonly string[], answered: num
   // A caller with several caches has one counter, which is divided by the calls that each cache failed.
   const isCache = ({ to }: LinkTraffic): boolean =>
     metrics.total([to], 'hits', 'misses') > 0 && metrics.total([to], 'loads') === 0;
-  const toCaches = groupBy(
+  const toCaches = Map.groupBy(
     (result.traffic?.links ?? []).filter((link) => isCache(link) || nodes.includes(link.to)),
     ({ from }) => from,
   );

@@ -1,5 +1,4 @@
 /** Formats the ledger of a design: what acknowledged requests owe to each component, and what became of it. */
-import { groupBy } from '../../sim/base/collections.ts';
 import type { LedgerRow } from '../../sim/run/audit.ts';
 import { grouped } from '../../explain/base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
@@ -31,7 +30,7 @@ export function ledgerTable({ ledger = [] }: RunSummary): SummaryTable {
   const losses = shown.flatMap(({ component, losses: own }) =>
     own.map(({ cause, count }) => ({ component, text: `${grouped(count)} ${cause}` })),
   );
-  const notes = [...groupBy(losses, ({ text }) => text)].map(
+  const notes = [...Map.groupBy(losses, ({ text }) => text)].map(
     ([text, same]) => `${same.map(({ component }) => component).join(', ')}: ${text}`,
   );
   const header = ['ledger', 'acknowledged to clients', 'done once', ...Object.values(COLUMNS)];

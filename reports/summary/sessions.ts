@@ -1,6 +1,5 @@
 /** Describes which operations of an API the sessions reached, for a run or a search. */
 import { printable } from '../../explain/base/printable.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import type { SessionSummary } from '../../sim/run/session-summary.ts';
 import { counted } from '../../explain/base/quantity.ts';
 
@@ -32,7 +31,7 @@ export const rejectionNotes = ({ routes }: SessionSummary): string[] =>
 /** Groups the operations that never succeeded by their reason. */
 export function failedRouteLines({ routes: all }: SessionSummary): readonly string[] {
   const failed = all.filter(({ reason }) => reason !== undefined);
-  const sorted = [...groupBy(failed, ({ reason }) => reason)].sort(([, a], [, b]) => b.length - a.length);
+  const sorted = [...Map.groupBy(failed, ({ reason }) => reason)].sort(([, a], [, b]) => b.length - a.length);
   const hidden = sorted.splice(MAX_REASONS).flatMap(([, routes]) => routes).length;
   const lines = sorted.map(([reason, routes]) => {
     const shown = routes.slice(0, MAX_ROUTES).map(({ route }) => route);

@@ -1,6 +1,5 @@
 /** Warns about parts of a scenario that a run did not test: faults without an effect, and components without traffic. */
 import { memoize } from '../../explain/base/memoize.ts';
-import { groupBy } from '../../sim/base/collections.ts';
 import { isRecord } from '../../sim/base/objects.ts';
 import { OLD_REPRO } from '../../sim/base/diagnostics/warning.ts';
 import { diagnosticsOf } from '../../sim/migration/results.ts';
@@ -102,7 +101,7 @@ function faultGroups(result: RunResult, components: readonly RunComponent[]): re
   const byComponent = (field: string, value: unknown): unknown =>
     field === 'id' ? undefined : (componentOf.get(value as string) ?? value);
   const keyOf = ({ id }: FaultOutcome): string => JSON.stringify(faultsById(result).get(id) ?? id, byComponent);
-  return [...groupBy(result.faults, keyOf).values()];
+  return [...Map.groupBy(result.faults, keyOf).values()];
 }
 
 const WALL_CLOCK_UNUSED =

@@ -53,7 +53,7 @@ function bodiesOf({ header, body }: Part, wanted: string, depth = 0): readonly s
   if (depth > MAX_DEPTH || /^attachment/i.test(header('content-disposition'))) return [];
   const boundary = /^multipart\//i.test(type) ? parameterOf(type, 'boundary') : undefined;
   if (boundary !== undefined) {
-    const delimiter = `(?:^|\\r?\\n)--${boundary.slice(0, 998).replace(/\W/g, '\\$&')}`;
+    const delimiter = `(?:^|\\r?\\n)--${RegExp.escape(boundary.slice(0, 998))}`;
     const [content = ''] = body.split(new RegExp(`${delimiter}--`), 1);
     const parts = content.split(new RegExp(`${delimiter}[ \\t]*\\r?\\n`)).slice(1);
     return parts.flatMap((part) => bodiesOf(partOf(part), wanted, depth + 1));

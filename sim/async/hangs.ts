@@ -5,7 +5,7 @@
  * that they end, and run/continuation.ts confirms that afterwards. Otherwise the run is repeated, and continues after its end.
  */
 import { Attachment } from '../base/attachment.ts';
-import { groupBy, valueAt } from '../base/collections.ts';
+import { valueAt } from '../base/collections.ts';
 import { diagnostic, type Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import { exceptionFor } from '../base/diagnostics/exceptions.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -178,7 +178,7 @@ export class Hangs implements DefaultChecks {
 function problemsOf(stuck: readonly Pending[], view: RunView, reached: Micros): DefaultProblem[] {
   const healed = (view.firstFaultAt ?? Infinity) < view.now ? ', although all faults have healed' : '';
   const operationOf = ({ id }: Pending): Operation => view.operations[id] as Operation;
-  return [...groupBy(stuck, (one) => operationOf(one).f)].map(([f, group]) => {
+  return [...Map.groupBy(stuck, (one) => operationOf(one).f)].map(([f, group]) => {
     const first = group[0] as Pending;
     const { id, node, at, site } = first;
     const line = sourceLine(site);

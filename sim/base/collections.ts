@@ -18,13 +18,6 @@ export function appendTo<K, T>(lists: Map<K, T[]>, key: K, item: T): void {
   else list.push(item);
 }
 
-/** Groups items by key. Groups and items stay in order of first appearance. */
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) appendTo(groups, keyOf(item), item);
-  return groups;
-}
-
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 /** At least this many of the latest keys of a `FirstValues` are remembered, and at most twice as many. It must fit in 16 bits. */

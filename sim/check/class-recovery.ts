@@ -1,5 +1,4 @@
 /** Measures the recovery of one class of requests, whether the run keeps its history or drops it. */
-import { groupBy } from '../base/collections.ts';
 import { s, type Micros } from '../base/time.ts';
 import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
@@ -73,7 +72,7 @@ export const notableParts = <S extends ClassRecovery>(classes: ByRequestClass<S>
 
 /** Returns the classes of the shards whose nodes are all down. */
 export const deadShards = <S extends ClassRecovery>(classes: ByRequestClass<S>, view: RunView): readonly S[] =>
-  [...groupBy(view.nodes, ({ id }) => shardOfNode(id))].flatMap(([shard, nodes]) =>
+  [...Map.groupBy(view.nodes, ({ id }) => shardOfNode(id))].flatMap(([shard, nodes]) =>
     nodes.every(({ status }) => status !== 'up') ? classes.ofShard(shard) : [],
   );
 

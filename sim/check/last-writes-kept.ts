@@ -4,7 +4,6 @@
  * Use it for stores that keep one value per key, where a lost write leaves no trace once it is overwritten. Written
  * values must be unique. The check takes O(operations).
  */
-import { groupBy } from '../base/collections.ts';
 import { undecided } from '../base/diagnostics/undecided.ts';
 import { clientText } from '../history/client-groups.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -58,7 +57,7 @@ export function lastWritesKept(options: LastWritesOptions): Check {
     const last = lastAcknowledged(written);
     if (last.size === 0) return notEvaluated({ name, kind: 'history' }, noneNamed(f, 'f', view.operations));
     const writers = new Map(written.map((op) => [`${op.key} ${comparableJson(op.input)}`, op]));
-    const others = groupBy(
+    const others = Map.groupBy(
       view.operations.filter((op) => op.f !== f && op.outcome !== 'fail'),
       ({ key }) => key,
     );

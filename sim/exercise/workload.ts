@@ -3,7 +3,6 @@
  * Removing a call therefore moves no other: one that has followed it starts at the time that its choice has recorded.
  */
 import { Delay } from '../async/node-loop.ts';
-import { groupBy } from '../base/collections.ts';
 import { hint } from '../base/nearest.ts';
 import { durationText, ms } from '../base/time.ts';
 import type { RandomStream } from '../random/stream.ts';
@@ -65,7 +64,7 @@ export class Workload {
     const independent = ({ after: _after, gap: _gap, ...step }: Step): Step => step;
     const linked = steps.map((step, i) => ((places.get(step.after ?? '') ?? i) < i ? step : independent(step)));
     this.parts = parts;
-    this.followers = groupBy(linked, (step) => step.after ?? '');
+    this.followers = Map.groupBy(linked, (step) => step.after ?? '');
     this.left = steps.length;
   }
 
@@ -99,7 +98,7 @@ export class Workload {
   private release(name: string): void {
     const { loop } = this.parts.journal;
     const waitOf = ({ at = 0, gap = 0 }: Step): number => (name === '' ? at : gap);
-    const groups = groupBy(this.followers.get(name) ?? [], (step) => `${waitOf(step)} ${step.late}`);
+    const groups = Map.groupBy(this.followers.get(name) ?? [], (step) => `${waitOf(step)} ${step.late}`);
     for (const steps of groups.values()) {
       const first = steps[0] as Step;
       const begin = (): void => steps.forEach((step) => after(loop, -(step.microtasks ?? 0), () => this.perform(step)));

@@ -1,5 +1,4 @@
 /** Rewrites the messages of verdicts with what only the run knows: the names of addresses, and the values of operations. */
-import { groupBy } from '../base/collections.ts';
 import { NAMES_PEER } from '../base/connection-errors.ts';
 import { canonicalJson } from '../base/values/json.ts';
 import { firstValueDifference } from '../check/core/value-difference.ts';
@@ -38,8 +37,8 @@ function lookAlikeNote({ witness }: Verdict, { history }: World): string {
     const { input, output, client = '' } = history.operations[id] ?? {};
     return [...partsOf(output), ...partsOf(input)].map((value) => ({ json: canonicalJson(value), client, id }));
   });
-  for (const [shown, alike] of groupBy(values, ({ json }) => shownPart(json, sentence) ?? '')) {
-    const distinct = [...groupBy(alike, ({ json }) => json)];
+  for (const [shown, alike] of Map.groupBy(values, ({ json }) => shownPart(json, sentence) ?? '')) {
+    const distinct = [...Map.groupBy(alike, ({ json }) => json)];
     if (shown === '' || distinct.length < 2 || sentence.split(`${shown}…`).length < 3) continue;
     const { path, texts } = firstValueDifference(distinct.map(([json]) => json));
     const parts = distinct.map(([, users], i) => {

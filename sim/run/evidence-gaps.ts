@@ -1,5 +1,4 @@
 /** Finds the reasons why a run without a violation is no evidence: a fault that hit nothing, or a check that saw nothing. */
-import { groupBy } from '../base/collections.ts';
 import { diagnostic, type Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import { exceptionFor } from '../base/diagnostics/exceptions.ts';
 import { vacuityGaps } from '../base/diagnostics/vacuity.ts';
@@ -63,7 +62,7 @@ function missedFaults(run: EndedRun, verdicts: readonly Verdict[]): readonly Dia
   const byGroup = (field: string, value: unknown): unknown =>
     field === 'id' ? undefined : (groups.get(value as string) ?? value);
   const problemOf = missFinder(run, verdicts);
-  const missed = [...groupBy(timed, (fault) => JSON.stringify(fault, byGroup)).values()].filter((alike) =>
+  const missed = [...Map.groupBy(timed, (fault) => JSON.stringify(fault, byGroup)).values()].filter((alike) =>
     alike.every(({ id }) => problemOf(id) !== undefined),
   );
   return missed.flat().flatMap(({ id }) => {

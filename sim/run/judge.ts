@@ -1,5 +1,4 @@
 /** The one place where diagnostics become verdicts: a violation fails the run, and a gap leaves it undecided. */
-import { groupBy } from '../base/collections.ts';
 import { ruleOf, type Diagnostic, type GapCode } from '../base/diagnostics/diagnostic.ts';
 import { sift, withIntendedLine } from '../base/diagnostics/exceptions.ts';
 import type { DiagnosticRule } from '../base/diagnostics/rule.ts';
@@ -65,7 +64,7 @@ export function judge(
   world: Pick<World, 'exceptions' | 'now'>,
 ): Judgement {
   const { deciding, warnings } = sift(diagnostics, world.exceptions);
-  const groups = groupBy(deciding, ({ code, subject }) => warningKey({ code, subject }));
+  const groups = Map.groupBy(deciding, ({ code, subject }) => warningKey({ code, subject }));
   const added = [...groups.values()].flatMap((alike) => verdictOn(alike, ruleOf(alike[0]?.code ?? ''), world));
   const withGap = (verdict: Verdict): Verdict => {
     const { reason, message = '' } = added.find(({ check }) => check === verdict.check) ?? {};

@@ -4,7 +4,6 @@
  * Each client group is evaluated as a whole, for each endpoint, for reads and writes, and for the keys of each shard.
  * So is the work that its requests leave to queues and consumers.
  */
-import { groupBy } from '../base/collections.ts';
 import { s, type Micros } from '../base/time.ts';
 import {
   DEGRADED_BELOW,
@@ -155,7 +154,7 @@ function levelOf(sample: Sample, baseline: BaselineService, faulted: readonly st
 const classesOfShards = (baseline: readonly BaselineService[], nodes: readonly string[]): readonly BaselineService[] =>
   [...new Set(nodes.map(shardOfNode))].flatMap((shard) => {
     const siblings = baseline.filter((one) => one.shard !== undefined && areSiblings(one.shard, shard));
-    const alike = groupBy(siblings, (one) => `${one.client} ${classKey(withAllKeys(one))}`);
+    const alike = Map.groupBy(siblings, (one) => `${one.client} ${classKey(withAllKeys(one))}`);
     return [...alike.values()].map(
       (same) => same.find((one) => one.shard === shard) ?? { ...(same[0] as BaselineService), shard },
     );

@@ -1,6 +1,4 @@
 /** The fleet's validation: signatures, results, and error messages without secrets. */
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { fleetAddress } from '../../cli/fleet/address.ts';
@@ -10,9 +8,6 @@ import { Signer } from '../../cli/fleet/signature.ts';
 import { classifyBrokerError } from '../../cli/fleet/broker-errors.ts';
 import { profileNamed, searchSchedules } from '../../sim/index.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
-import { temporaryFolder } from '../support/folders.ts';
-
-const folder = temporaryFolder('guards');
 
 describe('a signed message', () => {
   test('is accepted only with the same secret and context', async () => {

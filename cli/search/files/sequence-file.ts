@@ -4,7 +4,6 @@ import { Document, isSeq } from 'yaml';
 import { printable } from '../../../explain/base/printable.ts';
 import { dataOfYaml } from '../../../models/base/yaml-data.ts';
 import { checkSequenceSteps } from '../../../programs/clients/exploration/check-steps.ts';
-import { groupBy } from '../../../sim/base/collections.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
 import { preparedRowTexts } from '../../../sim/base/prepared-row.ts';
 import { ConfigError } from '../../../sim/index.ts';
@@ -32,7 +31,7 @@ function sequenceText({ route, steps, rejection }: ExploredSequence): string {
 }
 
 export function sequenceFileText(sequences: readonly ExploredSequence[]): string {
-  const loads = [...groupBy(sequences, ({ load }) => load)].map(([load, own]) => {
+  const loads = [...Map.groupBy(sequences, ({ load }) => load)].map(([load, own]) => {
     const ordered = own.toSorted((a, b) => Number(a.rejection !== undefined) - Number(b.rejection !== undefined));
     return `${new Document(load).toString().trim()}:\n${ordered.map(sequenceText).join('')}`;
   });

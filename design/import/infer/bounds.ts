@@ -1,5 +1,5 @@
 /** Makes a graph fit the rules and limits of a design. */
-import { formatList, groupBy, unique } from '../../../project/base/data.ts';
+import { formatList, groupByEach, unique } from '../../../project/base/data.ts';
 import { calleesOf, reachable, type Graph, type Service } from './graph.ts';
 
 /** Removes the calls from `callers` that close a cycle, and reports them together. */
@@ -34,7 +34,7 @@ export function breakFeedback(graph: Graph): void {
   const ordered = [
     ...new Set([...reachable(graph.entries.keys(), graph.successors()), ...graph.services]),
   ].toReversed();
-  for (const [queue, workers] of groupBy(ordered, (one) => (one.queue === undefined ? [] : [one.queue]))) {
+  for (const [queue, workers] of groupByEach(ordered, (one) => (one.queue === undefined ? [] : [one.queue]))) {
     const callersOf = graph.callers();
     const feeding = reachable([queue], (one) => (one.queue === undefined ? callersOf(one) : [one.queue]));
     dropCalls(graph, workers, (callee) => feeding.has(callee));

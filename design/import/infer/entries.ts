@@ -1,5 +1,5 @@
 /** Decides where requests enter the system, and how proxies forward them. */
-import { formatList, groupBy } from '../../../project/base/data.ts';
+import { formatList, groupByEach } from '../../../project/base/data.ts';
 import { dashed } from '../../../project/base/products.ts';
 import { FRONT_NAME } from './evidence.ts';
 import { calleesOf, guessCall, isStore, reachable, servesRequests, type Graph, type Service } from './graph.ts';
@@ -61,7 +61,7 @@ export function connectFront(graph: Graph): void {
   const named = uncalled.filter((one) => hasFrontName(one) && !graph.entries.has(one));
   const callees = front.role === 'proxy' && named.length > 0 && uncalled.length > 3 ? named : uncalled;
   if (callees.length === 0) return;
-  for (const versions of groupBy(callees, ({ name }) => [name.replace(/-v\d+$/, '')])) {
+  for (const versions of groupByEach(callees, ({ name }) => [name.replace(/-v\d+$/, '')])) {
     const [name, members] = versions;
     guessCall(front, graph.balancerOf(members, name, `the versions of ${name}`), 'nothing else calls it');
     for (const member of members) graph.entries.delete(member);

@@ -1,5 +1,5 @@
 /** Adds the calls for which the files hold evidence: routes of proxies, addresses, and the start order. */
-import { formatList, groupBy, unique } from '../../../project/base/data.ts';
+import { formatList, groupByEach, unique } from '../../../project/base/data.ts';
 import {
   anyWord,
   dashed,
@@ -86,7 +86,9 @@ export class Evidence {
       return { route, members, backups: backups.length < members.length ? backups : [] };
     });
     const distinct = [
-      ...groupBy(routes, ({ members, backups }) => (members.length === 0 ? [] : [groupKey(members, backups)])).values(),
+      ...groupByEach(routes, ({ members, backups }) =>
+        members.length === 0 ? [] : [groupKey(members, backups)],
+      ).values(),
     ];
     for (const { route, members, backups } of distinct.flatMap((same) => same.slice(0, 1))) {
       const policy = route.leastConnections === true ? 'least connections' : 'round robin';
@@ -112,7 +114,7 @@ export class Evidence {
    * The sign is that the list also names the service itself, and that a service which it does not name has it too.
    */
   private directories(found: ReadonlyMap<Service, readonly Address[]>): ReadonlyMap<Service, ReadonlySet<string>> {
-    const holders = groupBy(this.graph.withRole('app'), (one) => (found.get(one) ?? []).map(keyOf));
+    const holders = groupByEach(this.graph.withRole('app'), (one) => (found.get(one) ?? []).map(keyOf));
     const own = new Map(
       [...found].map(([one, all]) => [one, all.filter(({ host }) => this.resolve(host, one).includes(one))]),
     );
@@ -187,7 +189,7 @@ export class Evidence {
   /** Adds the entries of a shared list of addresses that the code of the service looks up. */
   private addListed(service: Service, listed: readonly Address[]): void {
     if (service.code?.isShared !== false) return;
-    const byKey = groupBy(listed, ({ key }) => (key === undefined ? [] : [key]));
+    const byKey = groupByEach(listed, ({ key }) => (key === undefined ? [] : [key]));
     const keys = [...byKey].filter(([key, all]) => all.length === 1 && DISTINCT_KEY.test(key)).map(([key]) => key);
     for (const [key, place] of mentionsIn(service.code.files, new Set(keys)))
       for (const { host } of byKey.get(key) ?? [])
@@ -258,7 +260,7 @@ function lookedUpAddresses(found: ReadonlyMap<Service, readonly Address[]>): rea
   const inFiles = (one: Service): readonly Address[] =>
     (found.get(one) ?? []).filter(({ isInFile, key = '' }) => isInFile === true && DISTINCT_KEY.test(key));
   const programs = [...found.keys()].filter(({ code }) => code?.isShared === false);
-  const holders = groupBy(programs, (one) => inFiles(one).map(keyOf));
+  const holders = groupByEach(programs, (one) => inFiles(one).map(keyOf));
   return unique(
     programs.flatMap((program) => {
       const shared = inFiles(program).filter((one) => (holders.get(keyOf(one))?.length ?? 0) > 1);

@@ -1,6 +1,6 @@
 /** The services of an imported system and the calls between them, which the inference steps refine in place. */
 import type { Address } from '../../../project/base/addresses.ts';
-import { groupBy } from '../../../project/base/data.ts';
+import { groupByEach } from '../../../project/base/data.ts';
 import type { Role } from '../../../project/base/products.ts';
 import { workloadOf, type Warn, type Workload } from '../../../project/base/system.ts';
 
@@ -158,13 +158,13 @@ export class Graph {
 
   /** Returns a function that gives the callers of a service, as they are now. */
   callers(): (service: Service) => readonly Service[] {
-    const callers = groupBy(this.services, calleesOf);
+    const callers = groupByEach(this.services, calleesOf);
     return (service) => callers.get(service) ?? [];
   }
 
   /** Returns a function that gives the services to which work flows from a service: its callees, or the workers of a queue. */
   successors(): (service: Service) => readonly Service[] {
-    const workers = groupBy(this.services, ({ queue }) => (queue === undefined ? [] : [queue]));
+    const workers = groupByEach(this.services, ({ queue }) => (queue === undefined ? [] : [queue]));
     return (service) => [...calleesOf(service), ...(workers.get(service) ?? [])];
   }
 }

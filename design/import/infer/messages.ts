@@ -1,5 +1,5 @@
 /** Takes the direction of messages from source code, and gives each consumer group its own queue. */
-import { groupBy } from '../../../project/base/data.ts';
+import { groupByEach } from '../../../project/base/data.ts';
 import { anyWord, dashed } from '../../../project/base/products.ts';
 import { workloadOf } from '../../../project/base/system.ts';
 import { BROKER_API, mentionsTopic, messagingIn, REDIS_API, type Messaging } from '../source/messaging.ts';
@@ -85,8 +85,8 @@ function isOneTopic(broker: Service, groups: readonly (readonly Service[])[], ca
  */
 export function separateGroups(graph: Graph): void {
   const callersOf = graph.callers();
-  for (const [broker, workers] of groupBy(graph.services, ({ queue }) => (queue === undefined ? [] : [queue]))) {
-    const groups = [...groupBy(workers, (one) => [groupOf(one, broker)]).values()];
+  for (const [broker, workers] of groupByEach(graph.services, ({ queue }) => (queue === undefined ? [] : [queue]))) {
+    const groups = [...groupByEach(workers, (one) => [groupOf(one, broker)]).values()];
     const producers = callersOf(broker);
     if (groups.length === 1 || groups.length > MAX_GROUPS) {
       for (const worker of workers) worker.calls.delete(broker);

@@ -1,5 +1,5 @@
 /** Decides which services consume which queue. Deployment files show who connects to a broker, but not in which direction messages flow. */
-import { groupBy } from '../../../project/base/data.ts';
+import { groupByEach } from '../../../project/base/data.ts';
 import { isBacking } from '../../../project/base/products.ts';
 import { calleesOf, guessCall, isStore, reachable, type Graph, type Service } from './graph.ts';
 import { isNamedCache } from './stores.ts';
@@ -24,7 +24,7 @@ const isData = ({ role }: Service): boolean => isBacking(role) || role === 'pool
 
 export function connectQueues(graph: Graph): void {
   findUnnamedConsumers(graph);
-  const byCode = groupBy(
+  const byCode = groupByEach(
     graph.withRole('app').toSorted((a, b) => calleesOf(b).filter(isStore).length - calleesOf(a).filter(isStore).length),
     ({ workload }) => [workload.code],
   );
@@ -51,7 +51,7 @@ export function connectQueues(graph: Graph): void {
     if (messaging?.publishes === undefined) worker.calls.delete(queue);
   }
   const callersOf = graph.callers();
-  const consumers = groupBy(graph.withRole('worker'), ({ queue }) => [queue as Service]);
+  const consumers = groupByEach(graph.withRole('worker'), ({ queue }) => [queue as Service]);
   for (const [queue, workers] of consumers) {
     if (queue.role === 'redis')
       queue.guesses.push(`this Redis is a job queue, because ${workers[0]?.name} processes jobs and uses it`);

@@ -1,5 +1,5 @@
 /** Interprets databases, caches and brokers: which nodes form a cluster, who uses them, and what a Redis is used for. */
-import { formatList, groupBy, unique } from '../../../project/base/data.ts';
+import { formatList, groupByEach, unique } from '../../../project/base/data.ts';
 import { anyWord, BACKING, dashed, isBacking, productIn } from '../../../project/base/products.ts';
 import { workloadOf } from '../../../project/base/system.ts';
 import { FRONT_NAME } from './evidence.ts';
@@ -21,7 +21,9 @@ const isReplica = ({ name }: Service): boolean => REPLICA.test(dashed(name));
 /** Merges the services that are nodes of one cluster. Similar names are not enough, because `db1` and `db2` can be unrelated. */
 export function mergeClusters(graph: Graph): void {
   const primaries = new Map<Service, Service>();
-  for (const similar of groupBy(graph.withRole(...BACKING), (one) => [`${one.role} ${clusterName(one)}`]).values()) {
+  for (const similar of groupByEach(graph.withRole(...BACKING), (one) => [
+    `${one.role} ${clusterName(one)}`,
+  ]).values()) {
     const members = similar.filter(
       (one) =>
         one.role === 'broker' ||
@@ -38,7 +40,7 @@ export function mergeClusters(graph: Graph): void {
 
 /** Replaces each key of `primaries` with its value. */
 function mergeNodes(graph: Graph, primaries: ReadonlyMap<Service, Service>): void {
-  for (const [primary, others] of groupBy(primaries.keys(), (one) => [primaries.get(one) as Service])) {
+  for (const [primary, others] of groupByEach(primaries.keys(), (one) => [primaries.get(one) as Service])) {
     primary.nodes += others.reduce((sum, { nodes }) => sum + nodes, 0);
     primary.guesses.push(`${formatList([primary, ...others].map(({ name }) => name))} are one cluster`);
   }
@@ -73,7 +75,7 @@ const ownerName = ({ name }: Service): string =>
 export function connectUnusedStores(graph: Graph): void {
   const callersOf = graph.callers();
   const programs = graph.withRole('app', 'worker');
-  const owners = groupBy(programs, (one) => [ownerName(one)]);
+  const owners = groupByEach(programs, (one) => [ownerName(one)]);
   const backends = programs.filter(({ name }) => !FRONT_NAME.test(dashed(name)));
   const users = backends.some(({ role }) => role === 'app') ? backends : programs;
   const isOneApplication = unique(users.map(({ workload }) => workload.code)).length === 1;
@@ -119,7 +121,7 @@ const OTHER_USE = anyWord('sessions? locks? results? rate-?limit(?:er)?');
 /** A component has one type, so a Redis that is both a queue and a cache becomes two. */
 export function separateCaches(graph: Graph, redises: readonly Service[]): void {
   const programs = graph.withRole('app', 'worker');
-  const users = groupBy(programs, ({ mentions }) => [...mentions.keys()]);
+  const users = groupByEach(programs, ({ mentions }) => [...mentions.keys()]);
   for (const queue of redises.filter(({ role }) => role === 'broker')) {
     const consumers = new Set(programs.filter((one) => one.queue === queue).map(({ workload }) => workload.code));
     let cache: Service | undefined;

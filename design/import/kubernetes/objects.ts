@@ -1,5 +1,5 @@
 /** Collects the Kubernetes objects in YAML documents. */
-import { at, fieldsOf, formatList, groupBy, listAt, textAt, textOf, unique } from '../../../project/base/data.ts';
+import { at, fieldsOf, formatList, groupByEach, listAt, textAt, textOf, unique } from '../../../project/base/data.ts';
 import type { SourceDocument } from '../../../project/base/sources.ts';
 import type { Warn } from '../../../project/base/system.ts';
 
@@ -27,14 +27,14 @@ export class Objects {
   /** A later definition of an object replaces an earlier one, as with `kubectl apply`. */
   constructor(documents: readonly SourceDocument[], warn: Warn) {
     const found = documents.flatMap(({ file, line, data }) => objectsIn(data, `${file}:${line}`));
-    const versions = [...groupBy(found, (one) => [`${one.kind} ${one.namespace} ${one.name}`]).values()];
+    const versions = [...groupByEach(found, (one) => [`${one.kind} ${one.namespace} ${one.name}`]).values()];
     const repeated = versions
       .filter((all) => unique(all.map(({ data }) => JSON.stringify(data))).length > 1)
       .map(([one]) => `${one?.kind} ${one?.name}`);
     if (repeated.length > 0)
       warn(`These objects are defined more than once, and the last definition is used: ${formatList(repeated)}.`);
     this.all = versions.flatMap((all) => all.slice(-1));
-    this.byName = groupBy(this.all, ({ kind, name }) => [`${kind} ${name}`]);
+    this.byName = groupByEach(this.all, ({ kind, name }) => [`${kind} ${name}`]);
   }
 
   ofKind(...kinds: readonly string[]): readonly KubernetesObject[] {

@@ -5,7 +5,7 @@ import {
   countOf,
   fieldsOf,
   formatList,
-  groupBy,
+  groupByEach,
   listAt,
   textAt,
   textOf,
@@ -170,7 +170,7 @@ function resolver(
   endpoints: readonly Endpoint[],
   workloads: ReadonlyMap<KubernetesObject, Workload>,
 ): System['resolve'] {
-  const byName = groupBy(endpoints, ({ name }) => [name.toLowerCase()]);
+  const byName = groupByEach(endpoints, ({ name }) => [name.toLowerCase()]);
   const namespaces = new Map([...workloads].map(([object, workload]) => [workload, object.namespace]));
   const find = (name = '', namespace = ''): Endpoint | undefined =>
     byName.get(name)?.find(({ service }) => service.namespace === namespace) ??

@@ -1,5 +1,5 @@
 /** Writes a graph as a YAML design. */
-import { formatList, groupBy } from '../../../project/base/data.ts';
+import { formatList, groupByEach } from '../../../project/base/data.ts';
 import { calleesOf, isStore, reachable, type Graph, type Service } from '../infer/graph.ts';
 import { componentLines, timeoutFor } from './component-text.ts';
 import { comment, entry, flowMap, formatMillis, indented } from './lines.ts';
@@ -22,7 +22,7 @@ export function designText(graph: Graph, format: string, warnings: ReadonlySet<s
       componentLines(one, sizing, { isBalanced: balanced.has(one), hasSeveralRoutes: joined.has(one) }),
     ),
   ];
-  const omitted = [...groupBy(graph.omitted, ([, reason]) => [reason])].slice(0, MAX_WARNINGS);
+  const omitted = [...groupByEach(graph.omitted, ([, reason]) => [reason])].slice(0, MAX_WARNINGS);
   const slowest = Math.max(...[...graph.entries.keys()].map((one) => sizing.of(one).slowest));
   const reached = [...reachable(graph.entries.keys())];
   const target = reached.find(isStore) ?? reached.at(-1);

@@ -1,5 +1,5 @@
 /** Finds the source code of each workload: in its build context, in the folders that it mounts, or by its name. */
-import { formatList, groupBy, unique } from '../../../project/base/data.ts';
+import { formatList, groupByEach, unique } from '../../../project/base/data.ts';
 import { dashed } from '../../../project/base/products.ts';
 import { baseName, joinPath, type Files } from '../../../project/base/sources.ts';
 import type { Warn, Workload } from '../../../project/base/system.ts';
@@ -69,7 +69,7 @@ class Locator {
     const top = root === '.' ? 0 : depthOf(root);
     const isNear = (folder: string): boolean => depthOf(folder) - top <= MAX_MATCH_DEPTH;
     const index =
-      this.indexes.get(root) ?? groupBy([root, ...this.reader.tree(root).folders.filter(isNear)], keysOfFolder);
+      this.indexes.get(root) ?? groupByEach([root, ...this.reader.tree(root).folders.filter(isNear)], keysOfFolder);
     this.indexes.set(root, index);
     return index;
   }
@@ -90,7 +90,7 @@ class Locator {
 
   /** A context that builds several programs holds each in the folder of its Dockerfile, or in one with its name. */
   built(context: string, sharing: readonly Workload[]): readonly (readonly [Workload, readonly string[]])[] {
-    const byFolder = groupBy(sharing, ({ build }) => [build?.dockerfileFolder]);
+    const byFolder = groupByEach(sharing, ({ build }) => [build?.dockerfileFolder]);
     const isOneProgram = sharing.every((one) => isTwin(one, sharing[0] ?? one));
     const found = sharing.map((workload) => {
       const folder = workload.build?.dockerfileFolder ?? context;
@@ -117,7 +117,7 @@ export function locateCode(
   const reader = new SourceReader(files, warn);
   const locator = new Locator(reader);
   const roots = sourceFolders.map((folder) => joinPath('.', folder));
-  const byContext = groupBy(programs, ({ build }) => (build === undefined ? [] : [build.context]));
+  const byContext = groupByEach(programs, ({ build }) => (build === undefined ? [] : [build.context]));
   const isOneProgram = unique(programs.map(({ code }) => code)).length === 1;
   const built = new Map([...byContext].flatMap(([context, sharing]) => locator.built(context, sharing)));
   const foldersOf = (workload: Workload): readonly string[] => {
@@ -132,9 +132,9 @@ export function locateCode(
     return found.length === 0 && hasConfig ? [context] : found;
   };
   const folders = new Map(programs.map((one) => [one, foldersOf(one)]));
-  const owners = groupBy(programs, (one) => folders.get(one) ?? []);
+  const owners = groupByEach(programs, (one) => folders.get(one) ?? []);
   // Spring Cloud Config keeps the configuration of each service in a file with its name.
-  const configs = groupBy(
+  const configs = groupByEach(
     roots.flatMap((root) => reader.tree(root).files),
     (path) => /([^/]+)\.(?:ya?ml|properties)$/.exec(path)?.slice(1) ?? [],
   );

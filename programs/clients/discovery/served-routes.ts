@@ -1,5 +1,4 @@
 /** Compares the routes of a running program with its document. */
-import { groupBy } from '../../../sim/base/collections.ts';
 import type { Locator, ServedRoute } from '../observation/base/observation.ts';
 import type { Api } from '../openapi/api.ts';
 import { bareOperation } from '../openapi/read.ts';
@@ -35,7 +34,7 @@ function basePathAmong({ basePath, operations }: Api, served: readonly ServedRou
     const shapes = served.filter((one) => one.method === method).map((one) => shapeOf(one.path));
     return [...new Set(shapes)].filter((one) => one.endsWith(end)).map((one) => one.slice(0, one.length - end.length));
   });
-  const groups = groupBy(prefixes, (one) => one);
+  const groups = Map.groupBy(prefixes, (one) => one);
   const countOf = (prefix: string): number => groups.get(prefix)?.length ?? 0;
   const [best = basePath] = [basePath, ...groups.keys()]
     .filter((one) => !one.includes('{'))

@@ -1,5 +1,4 @@
 /** Turns a recorded request into a step, and offers each value in it for replacement by a placeholder. */
-import { groupBy } from '../../../sim/base/collections.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
 import { snakeCase } from '../../../sim/base/text.ts';
 import { SECRET_NAME } from '../../../sim/secrets/values.ts';
@@ -151,7 +150,7 @@ function contentOf(body: Body | undefined, rewrite: Rewrite): Pick<HttpRequestSt
       name: literal(name),
       part: typeof value === 'string' ? text(name, value) : fileOf(value, rewrite),
     }));
-    const groups = [...groupBy(parts, ({ name }) => name)];
+    const groups = [...Map.groupBy(parts, ({ name }) => name)];
     return {
       multipart: Object.fromEntries(
         groups.map(([name, own]) => [name, own.length > 1 ? own.map(({ part }) => part) : own[0]?.part]),

@@ -1,5 +1,4 @@
 /** Selects the recorded requests that belong to the application, and the service that gets each. */
-import { groupBy } from '../../../sim/base/collections.ts';
 import { reportsFailure } from '../sessions/exchange.ts';
 import { graphqlErrorsIn } from '../sessions/graphql.ts';
 import { accountRoleOf } from './accounts.ts';
@@ -83,7 +82,7 @@ export interface Selection {
 export function select(all: readonly Call[], hosts: Readonly<Record<string, string>>, target: URL): Selection {
   const candidates = all.filter(isOfApplication);
   const hostOf = ({ url }: Call): string => hostKey(url.host);
-  const byHost = groupBy(candidates, hostOf);
+  const byHost = Map.groupBy(candidates, hostOf);
   const services = new Map<string, string | undefined>(
     Object.entries(hosts).flatMap(([host, service]) => (byHost.has(hostKey(host)) ? [[hostKey(host), service]] : [])),
   );

@@ -1,5 +1,4 @@
 /** Reads the tables of the application's databases from PostgreSQL's catalogue, with the keys of their first rows. */
-import { groupBy } from '../../../sim/base/collections.ts';
 import { isRecord } from '../../../sim/base/objects.ts';
 import { quoteIdentifier, quoteLiteral } from '../../../sim/base/sql-quoting.ts';
 import type { ReadableDatabase } from '../load/databases.ts';
@@ -107,7 +106,7 @@ function valuesIn(database: ReadableDatabase, relation: string, column: string, 
 }
 
 export function tablesOf(database: ReadableDatabase): Table[] {
-  const relations = groupBy(database.query(COLUMNS) ?? [], (row) => asText(row.relation));
+  const relations = Map.groupBy(database.query(COLUMNS) ?? [], (row) => asText(row.relation));
   const tables = [...relations].map(([relation, rows]) => ({
     relation,
     name: asText(rows[0]?.table),

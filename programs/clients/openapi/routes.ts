@@ -128,7 +128,7 @@ export function matchRoute(
   for (const route of routes.toSorted((a, b) => a.slots.length - b.slots.length)) {
     if (route.operation.method !== method) continue;
     const literals = ((route.operation.basePath ?? basePath) + route.operation.path).split(/\{[^{}]*\}/);
-    const pattern = literals.map((one) => one.replace(/[^\w/]/g, '\\$&')).join('([^/]+)');
+    const pattern = literals.map(RegExp.escape).join('([^/]+)');
     const values = new RegExp(`^${pattern}$`).exec(path)?.slice(1);
     if (values !== undefined) return [route, values.map(percentDecoded)];
   }

@@ -1,5 +1,4 @@
 /** Lists the changes of rows that may give a user more rights. Only a trial shows whether one does. */
-import { groupBy } from '../../../sim/base/collections.ts';
 import type { Cells, PreparedRow } from '../../../sim/base/prepared-row.ts';
 import { snakeCase } from '../../../sim/base/text.ts';
 import type { Column, Table } from '../openapi/catalogue.ts';
@@ -124,7 +123,7 @@ export function widestRights(changes: readonly RowChange[]): RowChange[] {
   const additions = changes.filter(
     ({ row, subject }) => subject !== role?.subject && Array.isArray(row.set?.[subject]),
   );
-  const lists = [...groupBy(additions, ({ subject }) => subject)].map(([subject, group]) => {
+  const lists = [...Map.groupBy(additions, ({ subject }) => subject)].map(([subject, group]) => {
     const items = new Set(group.flatMap(({ row }) => asList(row.set?.[subject])));
     const first = group[0] as RowChange;
     return { ...first, row: { ...first.row, set: { [subject]: [...items] } } };

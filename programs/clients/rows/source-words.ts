@@ -1,5 +1,4 @@
 /** Offers the string literals of the project's own code as values for a text column, as a fuzzer's dictionary does. */
-import { groupBy } from '../../../sim/base/collections.ts';
 import { evaluatedTexts } from '../../node/realm/assignments.ts';
 import { addedFeatures } from '../../node/runtime/added-features.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
@@ -43,5 +42,5 @@ export function wordsFor(source: string, name: string, known = ''): string[] {
     .filter(([, , list = '']) => literalsIn(list).some((word) => word === known || PRIVILEGED.test(word)))
     .map(([, guard]) => guard as string);
   const words = [...direct, ...[...new Set(guards)].flatMap((guard) => literalsAfter(source, guard))];
-  return [...groupBy(words, String)].sort((a, b) => b[1].length - a[1].length).map(([word]) => word);
+  return [...Map.groupBy(words, String)].sort((a, b) => b[1].length - a[1].length).map(([word]) => word);
 }

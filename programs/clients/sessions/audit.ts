@@ -1,5 +1,4 @@
 /** The last phase of sessions: reads their resources back, and retries logins and routes. The default checks read its log. */
-import { groupBy } from '../../../sim/base/collections.ts';
 import type { Micros } from '../../../sim/index.ts';
 import type { Auditor } from './auditor.ts';
 import { isServerFailure, succeeded, type Exchange } from './exchange.ts';
@@ -60,7 +59,7 @@ function reads(auditor: Auditor, exchanges: readonly Exchange[]): readonly Task[
 
 function retries(auditor: Auditor, exchanges: readonly Exchange[]): readonly Task[] {
   const now = exchanges.at(-1)?.start ?? 0;
-  const successes = groupBy(exchanges.filter(succeeded).reverse(), ({ request }) => request.route);
+  const successes = Map.groupBy(exchanges.filter(succeeded).reverse(), ({ request }) => request.route);
   const due = [...successes.values()].filter((own) => own.every(({ start }) => now - start > RECENT));
   const routes = due.filter(([last]) => last?.phase === 'load').map((own) => retry(auditor, own));
   return due.some(([last]) => last?.phase === 'login') ? [signUp(auditor), ...routes] : routes;
@@ -69,7 +68,7 @@ function retries(auditor: Auditor, exchanges: readonly Exchange[]): readonly Tas
 /** Varies the user and the data, so that neither explains why every attempt fails. `successes` start with the latest. */
 function* retry(auditor: Auditor, successes: readonly Exchange[]): Task {
   const open = successes.filter(({ session }) => !auditor.log.closed.has(session));
-  const users = [...groupBy(open.length > 0 ? open : successes, ({ session }) => session).values()];
+  const users = [...Map.groupBy(open.length > 0 ? open : successes, ({ session }) => session).values()];
   let isAnswered = false;
   // The attempts overlap, because the audit is too short for several timeouts in a row.
   yield* all(

@@ -21,53 +21,18 @@ export const integerOf = (n: bigint): number | bigint => (Number.isSafeInteger(N
 
 /** Matches every text that has a number which may not be a safe integer or a fraction. */
 const HAS_LARGE_NUMBER = /\d{16}|\d[eE]\+?\d/;
-/** Matches the next token of valid JSON, except that it matches only the opening quote of a string. */
-const TOKEN = /[\s,:]*([^\s,:[\]{}"]+|.)/y;
 
 /**
  * Parses JSON and keeps large integers exact.
  * @throws SyntaxError if the text is not JSON.
  */
 export function parseJson(text: string): Json {
-  const value = JSON.parse(text) as Json;
-  return HAS_LARGE_NUMBER.test(text) ? parseExactly(text) : value;
+  return JSON.parse(text, HAS_LARGE_NUMBER.test(text) ? keepExact : undefined) as Json;
 }
 
-/** Parses text that is known to be valid JSON. */
-function parseExactly(text: string): Json {
-  /** The items of each open list, or the alternating names and values of each open object. */
-  const open: Json[][] = [[]];
-  for (let at = 0; ;) {
-    TOKEN.lastIndex = at;
-    const token = (TOKEN.exec(text) as RegExpExecArray)[1] as string;
-    at = TOKEN.lastIndex;
-    if (token === '[' || token === '{') {
-      open.push([]);
-      continue;
-    }
-    let value: Json;
-    if (token === ']') value = open.pop() as Json[];
-    else if (token === '}') value = objectOf(open.pop() as Json[]);
-    else if (token === '"') {
-      const start = at - 1;
-      while (text[at] !== '"') at += text[at] === '\\' ? 2 : 1;
-      value = JSON.parse(text.slice(start, ++at)) as string;
-    } else value = scalarOf(token);
-    if (open.length === 1) return value;
-    open.at(-1)?.push(value);
-  }
-}
-
-function objectOf(parts: readonly Json[]): JsonObject {
-  const entries: [string, Json][] = [];
-  for (let i = 0; i < parts.length; i += 2) entries.push([parts[i] as string, parts[i + 1] as Json]);
-  return Object.fromEntries(entries);
-}
-
-function scalarOf(token: string): Json {
-  if (/^-?\d{16,}$/.test(token)) return integerOf(BigInt(token));
-  const value = JSON.parse(token) as Json;
+function keepExact(_name: string, value: unknown, { source = '' }: { readonly source?: string } = {}): unknown {
   if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+  if (/^-?\d+$/.test(source)) return BigInt(source);
   // JSON has no infinity, so a number that overflows becomes the largest one.
   return Number.isFinite(value) ? value : Math.sign(value) * Number.MAX_VALUE;
 }

@@ -171,7 +171,7 @@ export class Mounts {
       for (const form of [folder, host.withSlashes(folder), host.urlOf(folder)])
         if (text.includes(form)) folders.set(form, folder);
     if (folders.size === 0) return text;
-    const forms = [...folders.keys()].sort((a, b) => b.length - a.length).map((form) => form.replace(/\W/g, '\\$&'));
+    const forms = [...folders.keys()].sort((a, b) => b.length - a.length).map(RegExp.escape);
     const pattern = String.raw`(?<=^|[\s=:;,'"(]|://)(${forms.join('|')})((?:[/\\][^\s:;,'"?]*)?)(?![^\s:;,'"?)])`;
     return text.replace(new RegExp(pattern, 'g'), (whole, form: string, rest: string) => {
       const folder = folders.get(form) as string;

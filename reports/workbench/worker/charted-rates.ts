@@ -1,5 +1,5 @@
 /** Gives the map the intervals and series of the charts, so that the headline, the map and the legends agree. */
-import { groupBy, sum } from '../../../sim/base/collections.ts';
+import { sum } from '../../../sim/base/collections.ts';
 import type { Durations, LinkLatency, TrafficLatency } from '../../../sim/world/traffic-latency.ts';
 import { totalsPerBin } from '../../base/time-bins.ts';
 import type { DashboardData } from '../../dashboard/dashboard-data.ts';
@@ -30,7 +30,7 @@ export function withChartedRates(
     };
   });
   const boxOf = new Map(boxes.flatMap(({ ids }, box) => ids.map((id) => [id, box] as const)));
-  const calls = groupBy(latency.links, ({ from, to }) => `${boxOf.get(from)} ${boxOf.get(to)}`);
+  const calls = Map.groupBy(latency.links, ({ from, to }) => `${boxOf.get(from)} ${boxOf.get(to)}`);
   const rebinned = (values: readonly number[]): readonly number[] =>
     totalsPerBin(bins, [{ bucketUs: map.bins.width, values }]);
   const links = map.links.map((link): MapLink => {

@@ -1,5 +1,4 @@
 /** Follows the names in SQL through the catalog, to all tables that a statement can use. */
-import { groupBy } from '../../../sim/base/collections.ts';
 import { tablesByName, type Names } from '../sql/access.ts';
 import { bodyUses, type QualifiedName, type TableUses, type WriteEvent } from '../sql/table-uses.ts';
 import { RELATIONS, ROUTINES, type Relation, type Routine } from './dependencies.ts';
@@ -90,8 +89,8 @@ export function catalogNames(run: Run, shown: (table: string) => string): Names 
   const relations = read<Relation>(RELATIONS);
   const parsed = new Map<string, TableUses>();
   const catalog: Catalog = {
-    relations: groupBy(relations, ({ name }) => name),
-    routines: groupBy(read<Routine>(ROUTINES), ({ name }) => name),
+    relations: Map.groupBy(relations, ({ name }) => name),
+    routines: Map.groupBy(read<Routine>(ROUTINES), ({ name }) => name),
     byOid: new Map(relations.map((relation) => [relation.oid, relation])),
     usesOf(body) {
       if (!parsed.has(body)) parsed.set(body, bodyUses(body));

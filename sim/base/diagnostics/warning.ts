@@ -1,5 +1,4 @@
 /** A warning is data. Code reads its `code` and `subject`, and only people read its `message`. */
-import { groupBy } from '../collections.ts';
 import { ruleOf, type AdviceCode } from './diagnostic.ts';
 
 export interface Warning {
@@ -38,7 +37,7 @@ export const warningKey = ({ code, subject, cause }: Identity): string =>
 
 /** Keeps the first warning with each code, subject and cause. */
 export const onePerSubject = <W extends Identity>(all: readonly W[]): W[] =>
-  [...groupBy(all, warningKey).values()].map(([first]) => first as W);
+  [...Map.groupBy(all, warningKey).values()].map(([first]) => first as W);
 
 export const isAdvice = ({ code }: Identity): boolean => ruleOf(code).severity === 'advice';
 

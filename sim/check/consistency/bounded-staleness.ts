@@ -11,7 +11,6 @@
  * requires a single write order for all reads and has no known fast test.
  */
 import { clientText } from '../../history/client-groups.ts';
-import { groupBy } from '../../base/collections.ts';
 import { checkOptions } from '../../base/options.ts';
 import { durationText, instantText, NEVER, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -111,7 +110,7 @@ export function checkVersionsBehind(
       steps: 0,
     };
   let worst = 0;
-  for (const part of groupBy(history.steps, ({ key }) => key).values()) {
+  for (const part of Map.groupBy(history.steps, ({ key }) => key).values()) {
     for (const [read, behind] of countsBehind(part, options.version !== undefined)) {
       worst = Math.max(worst, behind);
       if (behind <= versions) continue;

@@ -9,7 +9,6 @@
  * Strong eventual consistency (Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data types", SSS
  * 2011): two replicas that have received the same set of updates are in the same state, at any time.
  */
-import { groupBy } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { plural, truncate } from '../../base/text.ts';
 import { instantText, type Micros } from '../../base/time.ts';
@@ -64,7 +63,7 @@ export function checkConvergence(
       message: 'the state of every replica is undefined, so nothing was compared',
       steps: 0,
     };
-  const groups = [...groupBy(states, ({ state }) => comparableJson(state))];
+  const groups = [...Map.groupBy(states, ({ state }) => comparableJson(state))];
   if (groups.length > 1) {
     const difference = differenceText(states.map(({ replica, state }) => [replica, comparableJson(state)]));
     const sentence = `${difference}: ${groups.length} different states remained at ${instantText(at)}, after the system became quiescent`;
@@ -112,7 +111,7 @@ const joined = (items: readonly string[], last: string): string =>
 function differenceText(states: readonly (readonly [replica: string, json: string])[]): string {
   const { path, texts } = firstValueDifference(states.map(([, json]) => json));
   const rows = states.map(([replica], i) => ({ replica, text: texts[i] }));
-  const parts = [...groupBy(rows, ({ text }) => text)].map(([text, same]) => {
+  const parts = [...Map.groupBy(rows, ({ text }) => text)].map(([text, same]) => {
     const names = same.map(({ replica }) => replica);
     return `${text} on ${joined(names, ' and ')}`;
   });
@@ -139,11 +138,11 @@ function account(
 ): Audit {
   const present = new Map<string, unknown>();
   for (const element of held) present.set(comparableJson(element), element);
-  const adds = groupBy(
+  const adds = Map.groupBy(
     operations.filter((op) => op.f === add),
     (op) => comparableJson(op.input),
   );
-  const removes = groupBy(
+  const removes = Map.groupBy(
     operations.filter((op) => op.f === remove && op.outcome !== 'fail'),
     (op) => comparableJson(op.input),
   );

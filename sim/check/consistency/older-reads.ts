@@ -10,7 +10,6 @@
  *
  * The operations of a session may overlap. The check takes O(n log n), plus O(n) for each session with a suspect read.
  */
-import { groupBy } from '../../base/collections.ts';
 
 export type ReadGuarantee = 'read your writes' | 'monotonic reads';
 
@@ -59,8 +58,8 @@ class KeyAccesses<A extends SessionAccess> {
   /** `accesses` must be in the order of their invocation. */
   constructor(accesses: readonly A[]) {
     const ended = accesses.filter(({ completed }) => completed < Infinity).sort((a, b) => a.completed - b.completed);
-    this.sessions = groupBy(ended, ({ session }) => session);
-    this.writes = groupBy(accesses, ({ written }) => written);
+    this.sessions = Map.groupBy(ended, ({ session }) => session);
+    this.writes = Map.groupBy(accesses, ({ written }) => written);
     for (const access of ended.toReversed())
       for (const value of valuesOf(access)) this.firstCompleted.set(value, access);
     this.followsRealTime = accesses.every(
@@ -218,7 +217,7 @@ export function checkSessionReads<A extends SessionAccess>(
   const sorted = accesses.toSorted((a, b) => a.invoked - b.invoked);
   let checked = 0;
   let older: OlderRead<A> | undefined;
-  for (const sameKey of groupBy(sorted, ({ key }) => key).values()) {
+  for (const sameKey of Map.groupBy(sorted, ({ key }) => key).values()) {
     const key = new KeyAccesses(sameKey);
     for (const ended of key.sessions.values()) {
       const found = checkSession(ended, new KnownValues(key, order), guarantee, onOlder);

@@ -8,7 +8,6 @@
  * operation that completed before another was invoked has the older id. It takes O(n log n).
  */
 import { clientText } from '../../history/client-groups.ts';
-import { groupBy } from '../../base/collections.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -152,7 +151,7 @@ function outOfOrder(
 }
 
 function outOfNodeOrder(made: readonly Operation[], compare: (a: unknown, b: unknown) => number): Fault | undefined {
-  for (const [node, own] of groupBy(made, (op) => op.node)) {
+  for (const [node, own] of Map.groupBy(made, (op) => op.node)) {
     if (node === undefined) continue;
     const fault = outOfOrder(own, compare, 0, ` by ${node}`);
     if (fault !== undefined) return fault;

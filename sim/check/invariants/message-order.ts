@@ -4,7 +4,6 @@
  * Producers must record `publish` operations and consumers `process` operations, each with the message id as input.
  * overtaken-message.ts has the definition.
  */
-import { groupBy } from '../../base/collections.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
@@ -66,7 +65,7 @@ export function messageOrder(options: MessageOrderOptions = {}): Check {
   const verdict = (view: RunView): Verdict => {
     const exempt = new Set([...deadLettered(view)].flatMap((id) => [id, requestBehind(id)]));
     const publishes = view.operations.filter(({ f }) => published.includes(f));
-    const attempts = groupBy(publishes, idOf);
+    const attempts = Map.groupBy(publishes, idOf);
     const publicationOf = (publish: Operation): Publication => ({
       id: idOf(publish),
       group: exempt.has(idOf(publish)) ? undefined : orderingKey(publish),

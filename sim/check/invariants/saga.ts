@@ -2,7 +2,6 @@
  * Checks the guarantee of a saga at the end of a run (Garcia-Molina and Salem, SIGMOD 1987): either all its steps ran
  * once, or every step that ran was compensated once, in reverse order.
  */
-import { groupBy } from '../../base/collections.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/values/json.ts';
 import { titleAndId } from '../core/built-in-ids.ts';
@@ -51,7 +50,7 @@ export function sagaCompletion(options: SagaOptions): Check {
   const { name = 'sagas complete or are fully compensated' } = options;
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
-    const effects = groupBy(options.effects(view), ({ saga }) => saga);
+    const effects = Map.groupBy(options.effects(view), ({ saga }) => saga);
     let running = 0;
     let ended = 0;
     for (const saga of options.sagas(view)) {

@@ -11,7 +11,6 @@
  * violation (lock-imbalance.ts), or the search decides.
  */
 import { clientText } from '../../history/client-groups.ts';
-import { groupBy } from '../../base/collections.ts';
 import { contradictingBlocks, type Block } from './blocks.ts';
 import { unbalancedWindow } from './lock-imbalance.ts';
 import type { Decision } from './counterexample.ts';
@@ -90,7 +89,7 @@ interface Holding extends Block {
  * that any client may release the lock.
  */
 function decideByBlocks(spans: readonly Span[], isUnowned: boolean): Decision<ObjectConflict> | undefined {
-  const owners = groupBy(spans, (span) => ownerOf(span.source));
+  const owners = Map.groupBy(spans, (span) => ownerOf(span.source));
   const blocks: Holding[] = [];
   for (const own of owners.values()) {
     const found = holdingsOf(own, isUnowned);

@@ -2,7 +2,6 @@
  * Checks each object separately. Linearizability is local: a history is linearizable if and only if each object's
  * subhistory is (Herlihy and Wing, 1990).
  */
-import { groupBy } from '../../base/collections.ts';
 import { wholeNumber } from '../../base/numbers.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Status, Witness } from '../core/verdict.ts';
@@ -53,7 +52,7 @@ export function checkObjects(
   const violated: [string, ObjectResult][] = [];
   let undecided: string | undefined;
   let steps = 0;
-  const objects = groupBy(operations, partOf);
+  const objects = Map.groupBy(operations, partOf);
   for (const [part, own] of objects) {
     const key = (own[0] as Operation).key;
     // Even with the budget exhausted, an object that needs no search can be decided.

@@ -9,7 +9,6 @@
  * Where many transactions precede many others (readers before unread writes, or completions before later invocations),
  * an auxiliary node keeps the number of edges linear.
  */
-import { groupBy } from '../../base/collections.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';
@@ -112,7 +111,7 @@ function addLatecomers(
 /** Adds the edges for a register whose version order is not given. Returns whether the inferred order is complete. */
 function addInferred(graph: TypedGraph, key: KeyHistory, topic: number, { committed }: Observations): boolean {
   const all = [...new Set(key.writers.values())].filter((writer) => committed[writer] === 1);
-  const overwriters = groupBy(
+  const overwriters = Map.groupBy(
     all.filter((writer) => key.overwrote.has(writer)),
     (writer) => nameOfVersion(key.overwrote.get(writer)),
   );

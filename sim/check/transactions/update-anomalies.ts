@@ -1,5 +1,5 @@
 /** Finds the anomalies between two transactions that need no cycle detection: lost updates and fractured reads. */
-import { appendTo, groupBy } from '../../base/collections.ts';
+import { appendTo } from '../../base/collections.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';
@@ -38,7 +38,7 @@ export function pairAnomalies({ keys, committed, transactions }: Observations): 
 
 function lostUpdate(key: KeyHistory, isCommitted: (index: number) => boolean): PairAnomaly | undefined {
   const readers = [...key.overwrote].filter(([transaction]) => isCommitted(transaction));
-  for (const group of groupBy(readers, ([, value]) =>
+  for (const group of Map.groupBy(readers, ([, value]) =>
     value === undefined ? undefined : nameOfValue(value),
   ).values()) {
     const [one, other] = group;

@@ -7,7 +7,6 @@
  * polygraph (Papadimitriou, 1979). If one alternative would close a cycle, the other is forced. The remaining choices
  * are searched, trying completion order first.
  */
-import { groupBy } from '../../base/collections.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Level } from './levels.ts';
 import type { Observations } from './observations.ts';
@@ -186,7 +185,7 @@ class Chooser {
         value === undefined ? [] : [{ key, reader: transaction, writer: key.writerOf(value) as number }],
       ),
     );
-    return [...groupBy(reads, ({ reader }) => reader).values()].every((own) =>
+    return [...Map.groupBy(reads, ({ reader }) => reader).values()].every((own) =>
       own.every(({ key, writer: last }) =>
         own.every(
           ({ writer }) =>

@@ -1,5 +1,5 @@
 /** The tiers that work must pass through. A search uses them to recognise faults that no system could survive. */
-import { groupBy, valueAt } from '../../base/collections.ts';
+import { valueAt } from '../../base/collections.ts';
 import type { NemesisNode } from './topology.ts';
 
 /** Nodes that can stand in for each other. */
@@ -41,7 +41,7 @@ export function originsFromLinks(
   const names = new Map(nodes.map(({ id, role, group }) => [id, group === undefined ? role : `${role} (${group})`]));
   const nameOf = (id: string): string => names.get(id) ?? id;
   const clientTiers = new Set(clients.map(nameOf));
-  const members = groupBy([...names.keys()], nameOf);
+  const members = Map.groupBy([...names.keys()], nameOf);
   const neighbours = new Map<string, Set<string>>();
   for (const [from, to] of links) {
     if (clientTiers.has(nameOf(to))) continue;

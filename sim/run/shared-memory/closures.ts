@@ -6,7 +6,7 @@
  * function's scope at its next call. The condition hands over an accessor, and is false, so the code never pauses.
  */
 import { countAtMost } from '../../base/binary-search.ts';
-import { groupBy, valueAt } from '../../base/collections.ts';
+import { valueAt } from '../../base/collections.ts';
 import { authorOf, type Author } from '../../base/source-line.ts';
 import { stackHere } from '../../world/host/simulated-host.ts';
 import {
@@ -234,7 +234,7 @@ export class Closures {
       const before = stops[count - 1];
       return before === undefined || /[;\n]/.test(script.slice(before, index)) ? stops[count] : before;
     };
-    const usesByStop = groupBy(text.matchAll(PRIVATE_USE), ({ index }) => stopOf(offset + index));
+    const usesByStop = Map.groupBy(text.matchAll(PRIVATE_USE), ({ index }) => stopOf(offset + index));
     for (const [stop, uses] of usesByStop) {
       const calls = uses.map(({ index, 0: whole, 1: name, 2: assignment }) => {
         const kind = `isAssigned: ${assignment !== undefined}, isMutated: ${MUTATOR.test(text.slice(index + whole.length))}`;

@@ -1,6 +1,5 @@
 /** Adds nested records of counts, and merges lists. The results do not depend on the order of their parts. */
 import { byName } from '../../base/by-name.ts';
-import { groupBy } from '../../base/collections.ts';
 
 /** Named counts. */
 export type Counts<K extends string> = Readonly<Record<K, number>>;
@@ -30,4 +29,4 @@ export function sortedCounts(counts: CountTree): CountTree {
 
 /** Merges the items that have the same key, and sorts the results by it. */
 export const mergeBy = <T>(all: readonly T[], keyOf: (one: T) => string, merge: (a: T, b: T) => T): T[] =>
-  [...groupBy(all, keyOf)].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, same]) => same.reduce(merge));
+  [...Map.groupBy(all, keyOf)].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, same]) => same.reduce(merge));

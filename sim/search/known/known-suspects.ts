@@ -1,5 +1,4 @@
 /** Matches the suspects of experiments with known findings, and derives the entries that accept them. */
-import { groupBy } from '../../base/collections.ts';
 import { EXPERIMENT_CHECKS, type Suspect } from '../../world/experiment.ts';
 import { isAbout, violationName, type FindingIdentity } from './known-finding.ts';
 
@@ -12,7 +11,7 @@ export const accepts = (entry: FindingIdentity, suspect: Suspect): boolean =>
 
 /** Returns the narrowest entries that accept all these suspects: one for each cause. */
 export const entriesFor = (suspects: readonly Suspect[]): FindingIdentity[] =>
-  [...groupBy(suspects, ({ oracle, cause }) => `${oracle} ${cause}`).values()].map((own) => {
+  [...Map.groupBy(suspects, ({ oracle, cause }) => `${oracle} ${cause}`).values()].map((own) => {
     const { oracle, cause, data } = own[0] as Suspect;
     return {
       check: EXPERIMENT_CHECKS[oracle],

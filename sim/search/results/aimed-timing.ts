@@ -6,7 +6,6 @@
  * since and until it does the same. The groups take turns, the smallest first, so the first and the last step of a burst come
  * early, however long the burst is.
  */
-import { groupBy } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import { clog, linkDelay, pause } from '../../faults/constructors/index.ts';
 import type { Fault } from '../../faults/core/fault.ts';
@@ -71,7 +70,7 @@ function rarestFirst(series: readonly (readonly Target[])[]): Target[] {
       return { target, group: `${target.activity} ${gaps.join()}` };
     }),
   );
-  const groups = [...groupBy(described, ({ group }) => group).values()].sort((a, b) => a.length - b.length);
+  const groups = [...Map.groupBy(described, ({ group }) => group).values()].sort((a, b) => a.length - b.length);
   const turns = groups.flatMap((group) => group.map(({ target }, turn) => ({ target, turn })));
   return turns.sort((a, b) => a.turn - b.turn).map(({ target }) => target);
 }
@@ -115,7 +114,7 @@ class Aim {
 
   private *trialsBeside(base: Trial, moved: Fault | undefined, tries: number): Generator<Trial> {
     if (base.faults.length >= (this.limits.maxFaults ?? Infinity)) return;
-    const series = [...groupBy(this.targetsIn(base), ({ activity }) => activity).values()];
+    const series = [...Map.groupBy(this.targetsIn(base), ({ activity }) => activity).values()];
     const near = moved === undefined ? [] : around(moved, series).slice(0, tries / 2);
     let left = tries;
     for (const target of new Set([...near, ...rarestFirst(series)])) {

@@ -3,7 +3,6 @@
  * from the order in which it was filled. They are therefore the same with any number of workers, after a resume, and for
  * the joined logs of shards.
  */
-import { groupBy } from '../../base/collections.ts';
 import type { ExperimentReport, ExperimentTask, Suspect } from '../../world/experiment.ts';
 import type { FindingIdentity } from '../known/known-finding.ts';
 import { accepts } from '../known/known-suspects.ts';
@@ -84,7 +83,7 @@ export function groupsOf(suspects: readonly LoggedSuspect[], entries: readonly F
   const reportedAs = (one: Suspect): SuspectGroup['reportedAs'] =>
     entries.some((entry) => accepts(entry, one)) ? 'known' : 'finding';
   const serious = suspects.filter(({ isHarmless }) => isHarmless !== true);
-  const groups = groupBy(serious, (one) => `${reportedAs(one)} ${one.site ?? `${one.oracle} ${one.cause}`}`);
+  const groups = Map.groupBy(serious, (one) => `${reportedAs(one)} ${one.site ?? `${one.oracle} ${one.cause}`}`);
   return [...groups.values()].map((members) => {
     // A shard that was cut short leaves suspects without a proof, and they do not use up the attempts.
     const last = members.filter(({ outcome }) => outcome !== undefined)[MAX_PROOFS - 1];

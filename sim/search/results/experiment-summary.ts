@@ -1,5 +1,4 @@
 /** Derives the findings of a search's experiments, their warnings and their gaps from the log. */
-import { groupBy } from '../../base/collections.ts';
 import { isGapOfPrograms } from '../../base/diagnostics/of-programs.ts';
 import { canonicalJson } from '../../base/values/json.ts';
 import { EXPERIMENT_CHECKS, harmlessSubject, type ExperimentReport } from '../../world/experiment.ts';
@@ -28,7 +27,7 @@ const missingRun = (log: ExperimentLog, failure: string | undefined, run = 'the 
     : { code: 'run-failed', reason: `${run} ${failure}` };
 
 const distinct = <T>(values: readonly T[], keyOf: (value: T) => string): T[] =>
-  [...groupBy(values, keyOf).values()].map(([first]) => first as T);
+  [...Map.groupBy(values, keyOf).values()].map(([first]) => first as T);
 
 /** Returns the routes of the batches that have no report, and the subjects that the others could not test. */
 function gapsOfBatches(log: ExperimentLog, survey: ExperimentReport, owns: (batch: number) => boolean): Untested[] {
@@ -59,7 +58,7 @@ function unconfirmed(log: ExperimentLog, { members, candidates }: SuspectGroup):
 
 /** Several routes can share the faulty code. Only their proofs have the source lines that show it. */
 const joinedBySource = (groups: readonly SuspectGroup[]): SuspectGroup[] =>
-  [...groupBy(groups, (group) => group.proven?.outcome?.source ?? group).values()].map((own) => ({
+  [...Map.groupBy(groups, (group) => group.proven?.outcome?.source ?? group).values()].map((own) => ({
     ...(own[0] as SuspectGroup),
     members: own.flatMap(({ members }) => members),
   }));
@@ -119,16 +118,18 @@ function countsByCheck(
   survey: ExperimentReport,
   groups: readonly SuspectGroup[],
 ): NonNullable<ExperimentSummary['checks']> {
-  const counts = [...groupBy([...survey.batches.entries()], ([, { oracle }]) => oracle)].map(([oracle, batches]) => {
-    const own = groups.filter(({ members }) => members[0]?.oracle === oracle);
-    const routes = new Set(batches.flatMap(([batch]) => log.runs[`x${batch}`]?.report?.tested ?? []));
-    for (const { subject } of own.flatMap((group) => (group.proven ? [] : unconfirmed(log, group))))
-      routes.delete(subject);
-    return [
-      EXPERIMENT_CHECKS[oracle],
-      { routes: routes.size, differences: own.filter(({ proven }) => proven).length },
-    ] as const;
-  });
+  const counts = [...Map.groupBy([...survey.batches.entries()], ([, { oracle }]) => oracle)].map(
+    ([oracle, batches]) => {
+      const own = groups.filter(({ members }) => members[0]?.oracle === oracle);
+      const routes = new Set(batches.flatMap(([batch]) => log.runs[`x${batch}`]?.report?.tested ?? []));
+      for (const { subject } of own.flatMap((group) => (group.proven ? [] : unconfirmed(log, group))))
+        routes.delete(subject);
+      return [
+        EXPERIMENT_CHECKS[oracle],
+        { routes: routes.size, differences: own.filter(({ proven }) => proven).length },
+      ] as const;
+    },
+  );
   return Object.fromEntries(counts);
 }
 

@@ -2,7 +2,6 @@
  * Groups findings by what broke. A group has the findings with one check and kind of violation, and those of the checks
  * that one of their repros violates too. Its findings differ in their triggers, and need not have the same cause.
  */
-import { groupBy } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/values/json.ts';
 import type { Finding } from './summary.ts';
 
@@ -95,7 +94,7 @@ const awaitsExample = ({ property }: Finding, all: readonly Finding[]): boolean 
 
 /** Returns the groups, the worst impact first, and otherwise in the order of `findings`. */
 export function failureGroups(findings: readonly Finding[]): readonly FailureGroup[] {
-  const kinds = [...groupBy(findings, (one) => keyOf(one, findings.indexOf(one))).values()];
+  const kinds = [...Map.groupBy(findings, (one) => keyOf(one, findings.indexOf(one))).values()];
   // Each kind has the position of the first kind in its group.
   let labels = kinds.map((_, i) => i);
   for (const [i, own] of kinds.entries()) {

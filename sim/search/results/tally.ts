@@ -1,5 +1,4 @@
 /** Accumulates the outcomes of a search's schedules. */
-import { groupBy } from '../../base/collections.ts';
 import { byName } from '../../base/by-name.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../../faults/core/family.ts';
 import { OF_MANAGED, resolveLimits } from '../../faults/nemesis/limits.ts';
@@ -141,7 +140,7 @@ const mayAffect = ({ isManaged }: NemesisNode, family: FaultFamily): boolean =>
 
 function reachByComponent({ nemesis: { topology, limits } }: SearchSpace, byRole: FaultReach): FaultReach {
   const reach = byName<FaultReach[string]>();
-  for (const [component, nodes] of groupBy(topology.nodes, groupOf)) {
+  for (const [component, nodes] of Map.groupBy(topology.nodes, groupOf)) {
     const exposed = nodes.filter(({ id }) => limits.spare?.includes(id) !== true);
     reach[component] = FAULT_FAMILIES.filter((family) =>
       exposed.some((node) => mayAffect(node, family) && byRole[node.role]?.includes(family)),
@@ -151,7 +150,7 @@ function reachByComponent({ nemesis: { topology, limits } }: SearchSpace, byRole
 }
 
 function labelsOfGroups({ nemesis }: SearchSpace): Pick<SearchSummary, 'componentLabels'> {
-  const labels = [...groupBy(nemesis.topology.nodes, groupOf)]
+  const labels = [...Map.groupBy(nemesis.topology.nodes, groupOf)]
     .filter(([name, nodes]) => nodes.every(({ id, component }) => component === undefined && id !== name))
     .map(([name, nodes]) => [name, [...new Set([nodes[0]?.id, nodes.at(-1)?.id])].join('–')] as const);
   return labels.length === 0 ? {} : { componentLabels: byName(Object.fromEntries(labels)) };
@@ -159,7 +158,7 @@ function labelsOfGroups({ nemesis }: SearchSpace): Pick<SearchSummary, 'componen
 
 function componentsByRole({ nemesis }: SearchSpace): NonNullable<SearchSummary['components']> {
   const components = byName<readonly string[]>();
-  for (const [role, nodes] of groupBy(nemesis.topology.nodes, (node) => node.role)) {
+  for (const [role, nodes] of Map.groupBy(nemesis.topology.nodes, (node) => node.role)) {
     const names = nodes.flatMap(({ component }) => component ?? []);
     if (names.length === nodes.length) components[role] = [...new Set(names)];
   }
@@ -170,7 +169,7 @@ function componentsByRole({ nemesis }: SearchSpace): NonNullable<SearchSummary['
 function reachOf({ nemesis: { topology, limits } }: SearchSpace, profiles: readonly NemesisProfile[]): FaultReach {
   const allowed = profiles.map((profile) => ({ profile, ...resolveLimits(limits, topology, profile.unrestricted) }));
   const reach = byName<FaultReach[string]>();
-  for (const [role, nodes] of groupBy(topology.nodes, (node) => node.role)) {
+  for (const [role, nodes] of Map.groupBy(topology.nodes, (node) => node.role)) {
     const lists = allowed.map(({ profile, families, roles }) => [profile.families, families, roles[role]]);
     const isAllowed = (family: FaultFamily): boolean =>
       nodes.some((node) => mayAffect(node, family)) &&

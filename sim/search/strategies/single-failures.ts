@@ -1,5 +1,4 @@
 /** Lists the single failures of a system, one for each kind of machine, link and zone. A search tries each of them once. */
-import { groupBy } from '../../base/collections.ts';
 import { crash, isolate, kill, partitionPartial, pause, zoneOutage } from '../../faults/constructors/index.ts';
 import type { FaultFamily } from '../../faults/core/family.ts';
 import type { Fault } from '../../faults/core/fault.ts';
@@ -16,7 +15,7 @@ import { componentOf } from '../trials/signature.ts';
 
 /** Returns the first machine of each component. The first of a group is its primary, so a replica follows. */
 const representatives = (machines: readonly NemesisNode[]): readonly NemesisNode[] =>
-  [...groupBy(machines, componentOf).values()].flatMap((all) => all.slice(0, all[0]?.hasPrimary ? 2 : 1));
+  [...Map.groupBy(machines, componentOf).values()].flatMap((all) => all.slice(0, all[0]?.hasPrimary ? 2 : 1));
 
 function linkFailures(nemesis: NemesisOf, machines: readonly NemesisNode[], window: Window): readonly Fault[] {
   const { nodes } = nemesis.topology;
@@ -37,7 +36,7 @@ function zoneFailures(
   allowed: readonly NemesisNode[],
   window: Window,
 ): readonly Fault[] {
-  const zones = groupBy(nodes.filter(isMachine), ({ region, zone }) => `${region}\n${zone}`);
+  const zones = Map.groupBy(nodes.filter(isMachine), ({ region, zone }) => `${region}\n${zone}`);
   const hasRegions = new Set(nodes.map(({ region }) => region)).size > 1;
   const places = [...zones.values()].map(([first]) => first as NemesisNode);
   return places

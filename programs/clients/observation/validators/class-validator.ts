@@ -1,5 +1,4 @@
 /** class-validator, as NestJS uses it. class-transformer knows the classes of nested objects. */
-import { groupBy } from '../../../../sim/base/collections.ts';
 import type { Fields } from '../../openapi/api.ts';
 import { asText, type Property } from '../../openapi/schema.ts';
 import { at, ifPossible, watchMethod } from '../base/hooks.ts';
@@ -49,7 +48,7 @@ export const classValidator: Adapter = (watch) => {
       const required = !own.some(({ type }) => type === 'conditionalValidation');
       return { name, schema: withRules(base, rules(false)), required };
     };
-    return objectOf([...groupBy(all, ({ propertyName }) => propertyName)].map(propertyOf));
+    return objectOf([...Map.groupBy(all, ({ propertyName }) => propertyName)].map(propertyOf));
   };
   const watchExecutor = (exports: unknown): void =>
     watchMethod(at(exports, 'ValidationExecutor', 'prototype'), 'execute', (executor, [input]) =>
