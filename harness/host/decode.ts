@@ -1,5 +1,5 @@
 /**
- * Decodes input files as UTF-8, with or without a byte order mark, or as UTF-16, which Windows tools write. Invalid
+ * Decodes input files as UTF-8, with or without a byte order mark, or as UTF-16 with one, which Windows tools write. Invalid
  * bytes are an error, because replacing them with U+FFFD would make different strings equal.
  */
 import { ConfigError } from '../../sim/base/errors.ts';
@@ -23,6 +23,13 @@ export class TextDecoding {
   text(bytes: Uint8Array, isLast: boolean): string {
     if (this.decoder === undefined) {
       this.encoding = encodingOf(bytes);
+      // ASCII in UTF-16 is also valid UTF-8, and its parser would then report an invisible character.
+      if (this.encoding === 'utf-8' && bytes.subarray(0, 2).includes(0))
+        throw new ConfigError(
+          this.what,
+          this.path,
+          'UTF-8, or UTF-16 with a byte order mark, but it starts with a zero byte. Save it as UTF-8',
+        );
       this.decoder = new TextDecoder(this.encoding, { fatal: true });
     }
     try {

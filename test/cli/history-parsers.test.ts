@@ -102,8 +102,6 @@ test('text decodes the same in every encoding and with any chunk boundaries @slo
     (text) => Buffer.from(`\ufeff${text}`),
     (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
     (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
-    (text) => Buffer.from(text, 'utf16le'),
-    (text) => Buffer.from(text, 'utf16le').swap16(),
   ];
   await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 4, max: 9 }), (drawn, size) => {

@@ -201,7 +201,6 @@ describe('encodings', () => {
   test.each<[string, Uint8Array]>([
     ['UTF-8 with a mark', Buffer.from(`\ufeff${text}`)],
     ['UTF-16', utf16],
-    ['UTF-16 without a mark', utf16.subarray(2)],
     ['UTF-16, the greater byte first', Buffer.from(utf16).swap16()],
     ['gzip', gzipSync(text)],
   ])('%s is read', async (_name, bytes) => {

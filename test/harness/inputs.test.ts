@@ -177,6 +177,11 @@ test('a stored file names its source from its own folder, with only the fields t
   ]);
 });
 
+test('UTF-16 without a byte order mark is rejected in both byte orders', () => {
+  for (const bytes of [Buffer.from('{}', 'utf16le'), Buffer.from('{}', 'utf16le').swap16()])
+    expect(() => decoded(bytes, 'file', 'input')).toThrow(/byte order mark/);
+});
+
 test('invalid UTF-16 is reported without a line, which is counted only for UTF-8', () => {
   const bytes = Buffer.from('\ufeffé\n', 'utf16le');
   expect(decoded(bytes, 'file', 'input')).toBe('é\n');

@@ -18,7 +18,7 @@ const save = (name, bytes) => {
 test.each([
   ['UTF-8 with a byte order mark', (text) => `\ufeff${text}`],
   ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-  ['big-endian UTF-16 without a mark', (text) => Buffer.from(text, 'utf16le').swap16()],
+  ['big-endian UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
   ['gzip', (text) => gzipSync(text)],
 ])('a file of several chunks is read as %s', async (_name, encode) => {
   const spans = Array.from({ length: 600 }, (_, id) => span(id + 4096, { name: '語'.repeat(20) }));
