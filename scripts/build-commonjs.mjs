@@ -45,7 +45,7 @@ const TWO_ENGINES =
  * @param {'js' | 'cjs'} extension
  */
 export function rejectSecondEngine({ outputs }, extension) {
-  const chunk = Object.keys(outputs).find((path) => 'sim/world/call-error.ts' in outputs[path].inputs);
+  const chunk = Object.keys(outputs).find((path) => 'sim/world/calls/call-error.ts' in outputs[path].inputs);
   // The mark is no global, because simulated programs would hide and restore that in each of their turns.
   const loaded = `(Symbol[Symbol.for('orrery.format')] ??= '${extension}')`;
   const check = `if (${loaded} !== '${extension}') throw new Error('${TWO_ENGINES}');\n`;

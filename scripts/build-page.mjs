@@ -95,7 +95,7 @@ async function engineWith(modules, names) {
     charset: 'utf8',
     // immer reads NODE_ENV. Nothing else uses a Node global.
     define: { 'process.env.NODE_ENV': '"production"' },
-    plugins: [native, ...withoutNode, without('world', LIGHT_RECORDING_ONLY), without('trace', EXERCISES_ONLY)],
+    plugins: [native, ...withoutNode, without('recording', LIGHT_RECORDING_ONLY), without('trace', EXERCISES_ONLY)],
   });
   const [output] = Object.values(metafile.outputs);
   const used = Object.entries(output?.inputs ?? {})

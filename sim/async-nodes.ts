@@ -13,9 +13,9 @@ import type { WorldBuilder } from './run/scenario.ts';
 import { runPage } from './web/browser-events.ts';
 import { browserGlobals } from './web/browser.ts';
 import { addToWeb, withWeb } from './web/set-up.ts';
-import type { Actor, NodeRef } from './world/actor.ts';
+import type { Actor, NodeRef } from './world/actors/actor.ts';
 import { ASYNC_NODE, type AsyncTraits } from './world/event-loop.ts';
-import type { NodeOptions } from './world/node.ts';
+import type { NodeOptions } from './world/nodes/node.ts';
 import type { World } from './world/world.ts';
 
 /** The file that has a node's code. It and its imports are evaluated for each node, at each boot. */

@@ -60,19 +60,19 @@ export {
   type Payload,
   type ProtocolOf,
   type Reply,
-} from './world/actor.ts';
-export { defineJournal, type ActorJournal, type JournalOptions } from './world/journal.ts';
+} from './world/actors/actor.ts';
+export { defineJournal, type ActorJournal, type JournalOptions } from './world/actors/journal.ts';
 export type { ActorWarning } from './world/guards/actor-warning.ts';
-export type { Attempted } from './world/attempt.ts';
-export type { Context } from './world/context.ts';
-export type { CallOptions, SendOptions } from './world/message-options.ts';
-export type { LogLine, LogBatch, LogPosition } from './world/logs.ts';
-export type { Measured, MeasuredHistogram } from './world/meters.ts';
-export { Op } from './world/op.ts';
-export type { Waitable } from './world/combine.ts';
-export type { Permit } from './world/pool.ts';
-export type { SupervisorOptions } from './world/supervisor.ts';
-export { CallError, reject, type CallErrorKind } from './world/call-error.ts';
+export type { Attempted } from './world/flows/attempt.ts';
+export type { Context } from './world/actors/context.ts';
+export type { CallOptions, SendOptions } from './world/calls/message-options.ts';
+export type { LogLine, LogBatch, LogPosition } from './world/recording/logs.ts';
+export type { Measured, MeasuredHistogram } from './world/metrics/meters.ts';
+export { Op } from './world/flows/op.ts';
+export type { Waitable } from './world/flows/combine.ts';
+export type { Permit } from './world/nodes/pool.ts';
+export type { SupervisorOptions } from './world/nodes/supervisor.ts';
+export { CallError, reject, type CallErrorKind } from './world/calls/call-error.ts';
 export {
   decorrelatedJitter,
   equalJitter,
@@ -82,14 +82,14 @@ export {
   immediateRetry,
   type BackoffOptions,
   type RetryPolicy,
-} from './world/retry.ts';
-export type { CpuOptions } from './world/cpu.ts';
-export type { CrashKeeps, DiskOptions, DiskView } from './world/disk.ts';
-export type { ClockOptions } from './world/node-clock.ts';
-export type { NtpOptions } from './world/ntp.ts';
-export type { Lifecycle, NodeOptions } from './world/node.ts';
-export type { LinkOptions, NetworkOptions } from './world/topology.ts';
-export type { PrintedLine, PrintedLines } from './world/output.ts';
+} from './world/flows/retry.ts';
+export type { CpuOptions } from './world/nodes/cpu.ts';
+export type { CrashKeeps, DiskOptions, DiskView } from './world/disk/disk.ts';
+export type { ClockOptions } from './world/nodes/node-clock.ts';
+export type { NtpOptions } from './world/nodes/ntp.ts';
+export type { Lifecycle, NodeOptions } from './world/nodes/node.ts';
+export type { LinkOptions, NetworkOptions } from './world/network/topology.ts';
+export type { PrintedLine, PrintedLines } from './world/recording/output.ts';
 
 // Async nodes
 export { asyncNodes, type AsyncNodeOptions, type NodeFile } from './async-nodes.ts';
@@ -154,13 +154,13 @@ export { run } from './run/run.ts';
 export type { RunOptions } from './run/run-options.ts';
 export { nemesisOf, topologyOf, type NemesisOf } from './run/topology-of.ts';
 export type { RunComponent } from './run/components.ts';
-export type { NodeComponent } from './world/node-component.ts';
+export type { NodeComponent } from './world/nodes/node-component.ts';
 export type { Audit, AuditFindings, LedgerRow, Staleness, Stall, WorkProgress } from './run/audit.ts';
 export { RESULT_SCHEMA_VERSION, type FaultOutcome, type NetworkTotals, type RunResult } from './run/result.ts';
 export { parseRepro, replay, type Replay, type ReplayOutcome } from './run/replay.ts';
 export { reproOf, replayOptionsOf, type Repro, type ReproSource } from './run/repro.ts';
-export type { LinkTraffic, Traffic, TrafficOptions } from './world/traffic.ts';
-export type { OperationLimits } from './world/operation-limits.ts';
+export type { LinkTraffic, Traffic, TrafficOptions } from './world/metrics/traffic.ts';
+export type { OperationLimits } from './world/clients/operation-limits.ts';
 
 export { DEFAULT_LIMITS, type Limits } from './kernel/limits.ts';
 export type { EngineStatistics } from './kernel/engine.ts';

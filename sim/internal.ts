@@ -39,13 +39,13 @@ export {
 export { Digest, textDigest } from './trace/digest.ts';
 export { SERVICE_NAME } from './trace/service-requests.ts';
 export { TRACE_KINDS } from './trace/trace.ts';
-export { defineModel, wrapActor } from './world/actor.ts';
-export { indefinite } from './world/call.ts';
-export { definiteIfRefused, isPassedOn } from './world/call-error.ts';
+export { defineModel, wrapActor } from './world/actors/actor.ts';
+export { indefinite } from './world/calls/call.ts';
+export { definiteIfRefused, isPassedOn } from './world/calls/call-error.ts';
 export { withOutage } from './check/core/slo-outage.ts';
 export { affectedNodes } from './search/trials/signature.ts';
-export type { SideCall } from './world/call-observer.ts';
-export type { ClientPlan, KeptOperation } from './world/kept-operations.ts';
+export type { SideCall } from './world/calls/call-observer.ts';
+export type { ClientPlan, KeptOperation } from './world/clients/kept-operations.ts';
 export { World } from './world/world.ts';
 export { transactionSteps } from './history/operation.ts';
 export type { Change, ChangeResult, Price, Remedies, Remedy, RequestOutcome } from './experiment/remedies.ts';

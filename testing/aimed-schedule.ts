@@ -26,8 +26,8 @@ import type { Scenario } from '../sim/run/scenario.ts';
 import type { NemesisOf } from '../sim/run/topology-of.ts';
 import { endOf } from '../sim/search/shrinking/anchors.ts';
 import { StepNames } from '../sim/search/shrinking/step-names.ts';
-import type { Node } from '../sim/world/node.ts';
-import type { NodeStep } from '../sim/world/steps.ts';
+import type { Node } from '../sim/world/nodes/node.ts';
+import type { NodeStep } from '../sim/world/recording/steps.ts';
 
 interface AimOptions {
   readonly nemesis: NemesisOf;

@@ -16,7 +16,7 @@ import { migrationsOf } from '../../compose/servers/postgres-init.ts';
 import { scenarioText } from '../../compose/scenario-text.ts';
 import type * as Programs from '../../entries/programs.ts';
 import type * as Engine from '../../sim/index.ts';
-import type { ExperimentReport, ExperimentTask } from '../../sim/world/experiment.ts';
+import type { ExperimentReport, ExperimentTask } from '../../sim/world/clients/experiment.ts';
 import { cpuTimeOfTree } from '../base/process-tree.ts';
 import { ENGINE_BUNDLE } from '../base/row.ts';
 

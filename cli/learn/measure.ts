@@ -16,7 +16,7 @@ import type { ComponentSummary, LatencySummary, OutcomeCounts, TimeSpan } from '
 import { talliesByNode, talliesOf } from '../../reports/summary/tallies.ts';
 import { Histogram, type RunResult } from '../../sim/index.ts';
 import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
-import { bucketWidth, type LinkLatency } from '../../sim/world/traffic-latency.ts';
+import { bucketWidth, type LinkLatency } from '../../sim/world/metrics/traffic-latency.ts';
 
 /** `concurrency` has the design's value for the workers that ran with fewer slots. */
 export function measure(design: Design, result: RunResult, concurrency: ReadonlyMap<string, number>): Measurement {

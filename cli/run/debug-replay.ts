@@ -3,7 +3,7 @@ import { compileFunction } from 'node:vm';
 import { printable } from '../../explain/base/printable.ts';
 import { ConfigError, instantText, replay } from '../../sim/index.ts';
 import type { Micros, Repro, RunResult, Scenario, World } from '../../sim/internal.ts';
-import { currentEventText, currentNode, isEngineEvent } from '../../sim/world/event-text.ts';
+import { currentEventText, currentNode, isEngineEvent } from '../../sim/world/recording/event-text.ts';
 import { inOwnTurn } from '../../sim/async/own-turn.ts';
 import { headline } from '../../explain/facts/headline.ts';
 import { exitsOf } from '../../explain/facts/program-exits.ts';

@@ -3,7 +3,7 @@ import { printable } from '../../explain/base/printable.ts';
 import { unmetPrecondition } from '../../sim/check/core/not-evaluated.ts';
 import type { Repro, RunResult } from '../../sim/index.ts';
 import { matchesRoute, type RouteSummary } from '../../sim/run/session-summary.ts';
-import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
+import { EXPERIMENT_CHECKS } from '../../sim/world/clients/experiment.ts';
 import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import { hasSameFiles, hasSameScenario, isOldFailure } from '../../harness/load/old-repros.ts';
 import type { RunEntry } from '../../reports/index.ts';

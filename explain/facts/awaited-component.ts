@@ -2,7 +2,7 @@
 import { sum } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import type { LinkTraffic } from '../../sim/world/traffic.ts';
+import type { LinkTraffic } from '../../sim/world/metrics/traffic.ts';
 
 /** Returns the component of a node, or the node itself. */
 export const componentOf = ({ components = [] }: RunResult, node: string): string =>

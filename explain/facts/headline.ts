@@ -3,7 +3,7 @@ import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Status, Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
-import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
+import type { ExperimentEvidence } from '../../sim/world/clients/experiment.ts';
 import { lossesOf, type Loss } from './data-loss.ts';
 import { violationTime } from './violation-time.ts';
 import { locationOf } from '../base/source-location.ts';

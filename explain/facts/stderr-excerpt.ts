@@ -1,6 +1,6 @@
 /** Selects the lines of programs' stderr that a short report shows. */
 import type { RunResult } from '../../sim/run/result.ts';
-import type { PrintedLine } from '../../sim/world/output.ts';
+import type { PrintedLine } from '../../sim/world/recording/output.ts';
 import { headline } from './headline.ts';
 
 const MAX_LINES = 5;

@@ -1,5 +1,5 @@
 /** Reduces the lists of an SQL statement, and the rows of its result, to the columns that differ in a finding. */
-import type { DifferingCell } from '../../sim/world/experiment.ts';
+import type { DifferingCell } from '../../sim/world/clients/experiment.ts';
 
 type Span = readonly [start: number, end: number];
 

@@ -1,6 +1,6 @@
 /** Says in plain words what an experiment did to a call, and what the program did next. */
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
-import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
+import type { ExperimentEvidence } from '../../sim/world/clients/experiment.ts';
 import { length } from '../base/quantity.ts';
 import { isWrite, textOf, type CallGraph } from '../calls/call-graph.ts';
 import type { Lane } from './proof-lanes.ts';

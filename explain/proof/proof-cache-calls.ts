@@ -1,7 +1,7 @@
 /** Finds the calls that explain a stale cache: the write to the source, and those that touch the stale entry. */
 import type { EvidenceMark } from '../../sim/run/evidence.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
-import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
+import type { ExperimentEvidence } from '../../sim/world/clients/experiment.ts';
 import { hasFailed, isRead, isWrite, objectOf } from '../calls/call-graph.ts';
 import type { Lane } from './proof-lanes.ts';
 

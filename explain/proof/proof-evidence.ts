@@ -2,7 +2,7 @@
 import type { Evidence, EvidenceEvent, EvidenceMark } from '../../sim/run/evidence.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
-import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
+import type { ExperimentEvidence } from '../../sim/world/clients/experiment.ts';
 import { formatRequest, formatResponse } from '../base/operation-text.ts';
 import { oneLine, waitText } from '../base/request-text.ts';
 import { callEvent, failureOf } from '../calls/call-events.ts';

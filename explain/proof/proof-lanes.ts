@@ -2,7 +2,7 @@
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { EvidenceLane } from '../../sim/run/evidence.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
-import type { ExperimentEvidence } from '../../sim/world/experiment.ts';
+import type { ExperimentEvidence } from '../../sim/world/clients/experiment.ts';
 import { formatRequest } from '../base/operation-text.ts';
 import { endOf, hasFailed, indexBy, isRead, isWrite, objectOf, textOf, type CallGraph } from '../calls/call-graph.ts';
 import { isControl, transactionsOf } from '../calls/transactions.ts';

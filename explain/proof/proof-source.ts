@@ -1,7 +1,7 @@
 /** Finds the calls of an experiment in the call log, and the source lines behind them. */
 import type { RunResult } from '../../sim/run/result.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
-import type { ExperimentCall } from '../../sim/world/experiment.ts';
+import type { ExperimentCall } from '../../sim/world/clients/experiment.ts';
 import { CallGraph } from '../calls/call-graph.ts';
 
 /** The gate dates a call by its arrival, and the log by its departure. A dropped call has no arrival in the log. */

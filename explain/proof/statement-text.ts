@@ -1,6 +1,6 @@
 /** Abbreviates the statements of a proof to a width. Long lists of columns are cut first. */
 import { UUID_PATTERN } from '../../sim/base/text.ts';
-import type { DifferingCell } from '../../sim/world/experiment.ts';
+import type { DifferingCell } from '../../sim/world/clients/experiment.ts';
 import { shorten } from '../base/shorten.ts';
 import { differingValues, withDifferingColumns } from './differing-columns.ts';
 

@@ -7,7 +7,7 @@ import { valueAt } from '../../sim/base/collections.ts';
 import { sourceFrames } from '../../sim/base/source-line.ts';
 import type { RunResult, Scenario, TraceData } from '../../sim/index.ts';
 import type { World } from '../../sim/internal.ts';
-import type { Node } from '../../sim/world/node.ts';
+import type { Node } from '../../sim/world/nodes/node.ts';
 import { Events } from '../trace/events.ts';
 import { breakpointsOf } from './breakpoints.ts';
 import { keyOf, stackOf, type Stack } from './call-stack.ts';

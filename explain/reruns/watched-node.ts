@@ -2,7 +2,7 @@
 import { isObject } from '../../sim/base/objects.ts';
 import { builtInTypeOf, isGetter } from '../../sim/base/values/kinds.ts';
 import { currentLoop } from '../../sim/async/current-loop.ts';
-import type { Node } from '../../sim/world/node.ts';
+import type { Node } from '../../sim/world/nodes/node.ts';
 import { breakpointsOf } from './breakpoints.ts';
 
 /** A turn's line is that of its last use of the highest rank. A return counts as a reply if its event sends a value back. */

@@ -2,7 +2,7 @@
 import type { NemesisProfile, Repro, SearchStrategy } from '../../sim/index.ts';
 import type { LoadedScenario } from '../load/loaded-scenario.ts';
 import type { Code } from './shard-record.ts';
-import type { RequestSequence } from '../../sim/world/request-sequence.ts';
+import type { RequestSequence } from '../../sim/world/clients/request-sequence.ts';
 import type { CoordinatorOptions } from '../../sim/search/coordinator.ts';
 import type { InvestigationBudget } from '../../sim/search/trials/shrink-budget.ts';
 import type { Coverage } from '../../sim/search/coverage/coverage.ts';

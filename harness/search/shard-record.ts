@@ -8,7 +8,7 @@ import { joinedLogs, type ExperimentLog } from '../../sim/search/results/experim
 import type { Examined, FailedSchedule } from '../../sim/search/results/findings.ts';
 import type { Uses } from '../load/uses.ts';
 import { code, count, experimentOutcome, finding, runsByPurpose, stage, uses } from './search-schema.ts';
-import type { RequestSequence } from '../../sim/world/request-sequence.ts';
+import type { RequestSequence } from '../../sim/world/clients/request-sequence.ts';
 import { sequencesSchema } from '../../sim/run/sequences-schema.ts';
 
 /** The digests of the code that determines a run. */

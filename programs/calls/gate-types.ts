@@ -1,6 +1,6 @@
 /** The gate through which every call from a program passes in a run with experiments. */
 import type { Micros } from '../../sim/index.ts';
-import type { ExperimentCall } from '../../sim/world/experiment.ts';
+import type { ExperimentCall } from '../../sim/world/clients/experiment.ts';
 import type { Access } from '../os/protocols/decoder.ts';
 
 export interface GatedCall extends ExperimentCall {

@@ -1,6 +1,6 @@
 /** Logs the calls of programs in a run with experiments, and holds or breaks those that a trap matches. */
 import type { World } from '../../sim/internal.ts';
-import { restartProcess, signal } from '../../sim/world/process.ts';
+import { restartProcess, signal } from '../../sim/world/nodes/process.ts';
 import type { Incarnation, ProgramWorld } from '../os/machine/incarnation.ts';
 import type { ProgramState } from '../os/machine/state.ts';
 import { commitHolders } from './commit-holders.ts';

@@ -1,6 +1,6 @@
 /** Gives the verdict of a run that proves the finding of an experiment. */
 import type { Verdict, World } from '../../sim/internal.ts';
-import { EXPERIMENT_CHECKS, type Oracle } from '../../sim/world/experiment.ts';
+import { EXPERIMENT_CHECKS, type Oracle } from '../../sim/world/clients/experiment.ts';
 import { experimentRunOf, type ExperimentRun, type ExperimentSettings } from '../differential/engine.ts';
 import type { ProofPlan } from '../differential/proof.ts';
 import type { EndedRun } from './ended-run.ts';

@@ -3,7 +3,7 @@ import { exceptionFor } from '../../sim/base/diagnostics/exceptions.ts';
 import { stableName } from '../../sim/base/violation-names.ts';
 import { canonicalJson } from '../../sim/base/values/json.ts';
 import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
-import type { Suspect, UntestedSubject } from '../../sim/world/experiment.ts';
+import type { Suspect, UntestedSubject } from '../../sim/world/clients/experiment.ts';
 import { UnrestorableState } from '../clients/load/service-state.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import type { Finding } from './findings.ts';

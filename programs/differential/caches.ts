@@ -3,7 +3,7 @@
  * responses come through the cache, so that a flag such as `cached: true` makes no difference.
  */
 import type { Micros } from '../../sim/index.ts';
-import type { DifferingCell } from '../../sim/world/experiment.ts';
+import type { DifferingCell } from '../../sim/world/clients/experiment.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';
 import type { Exchange } from '../clients/sessions/exchange.ts';
 import { SECOND } from '../clients/sessions/session.ts';

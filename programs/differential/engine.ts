@@ -1,8 +1,8 @@
 /** Runs the task of `world.experiment` in place of a session load's usual requests, and then ends the run. */
 import { matchesRoute } from '../../sim/run/session-summary.ts';
 import type { Context, Micros } from '../../sim/index.ts';
-import type { ExperimentReport, ExperimentTask, Oracle } from '../../sim/world/experiment.ts';
-import type { RequestSequence } from '../../sim/world/request-sequence.ts';
+import type { ExperimentReport, ExperimentTask, Oracle } from '../../sim/world/clients/experiment.ts';
+import type { RequestSequence } from '../../sim/world/clients/request-sequence.ts';
 import { isWriteStep, routeOf } from '../clients/sessions/step-resources.ts';
 import type { Thread } from '../node/runtime/thread.ts';
 import { secretsOf } from '../secrets/run-secrets.ts';

@@ -1,7 +1,7 @@
 /** Describes how an execution differs from the allowed ones. */
 import { truncate } from '../../sim/base/text.ts';
 import type { ViolationIdentity } from '../../sim/base/violation-identity.ts';
-import type { DifferingCell, ExperimentCall, ExperimentEvidence } from '../../sim/world/experiment.ts';
+import type { DifferingCell, ExperimentCall, ExperimentEvidence } from '../../sim/world/clients/experiment.ts';
 import type { Exchange } from '../clients/sessions/exchange.ts';
 import { textOf } from '../clients/sessions/template.ts';
 import type { Execution } from './lab.ts';

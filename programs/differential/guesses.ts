@@ -1,7 +1,7 @@
 /** Some rules only guess that a difference is harmless. It then fails the search, and its finding suggests how to accept it. */
 import { exceptionFor, type Exceptions } from '../../sim/base/diagnostics/exceptions.ts';
 import { ignoreLine } from '../../sim/base/ignore-line.ts';
-import { harmlessSubject } from '../../sim/world/experiment.ts';
+import { harmlessSubject } from '../../sim/world/clients/experiment.ts';
 import type { Finding } from './findings.ts';
 
 /** `judge` compares an execution with its references, with or without the rules that guess. */

@@ -1,7 +1,7 @@
 /** Lists the operations that experiments use: those of an exploration, the load's own steps, and the sign-up. */
 import { matchesRoute } from '../../sim/run/session-summary.ts';
 import { isRecord } from '../../sim/base/objects.ts';
-import type { RequestSequence } from '../../sim/world/request-sequence.ts';
+import type { RequestSequence } from '../../sim/world/clients/request-sequence.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';
 import { hostOf, type Service } from '../clients/exploration/visitor.ts';
 import { asList, flatten, propertiesOf } from '../clients/openapi/schema.ts';

@@ -1,6 +1,6 @@
 /** The JSON data from which a run repeats experiments. Repros store it. */
 import type { Micros } from '../../sim/index.ts';
-import type { Oracle } from '../../sim/world/experiment.ts';
+import type { Oracle } from '../../sim/world/clients/experiment.ts';
 import type { SequenceStep } from '../clients/exploration/to-steps.ts';
 import type { GateAction } from '../calls/gate-types.ts';
 

@@ -2,7 +2,7 @@
  * A proof makes its one execution in a fresh run, and restores nothing. A second run with the same seed makes the
  * executions with which it is compared, so a program's memory of one cannot affect the other.
  */
-import type { Suspect } from '../../sim/world/experiment.ts';
+import type { Suspect } from '../../sim/world/clients/experiment.ts';
 import { SECOND } from '../clients/sessions/session.ts';
 import type { Task } from '../clients/sessions/task.ts';
 import type { Batch } from './batch.ts';

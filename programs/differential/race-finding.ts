@@ -1,5 +1,5 @@
 /** Names the request, the read and the write that have caused a race. */
-import type { DifferingCell } from '../../sim/world/experiment.ts';
+import type { DifferingCell } from '../../sim/world/clients/experiment.ts';
 import type { GatedCall } from '../calls/gate-types.ts';
 import { textOf } from '../clients/sessions/template.ts';
 import {

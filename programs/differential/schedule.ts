@@ -1,5 +1,5 @@
 /** Turns a survey into batches of jobs, the most promising first. Each batch is one run, and so pays for one start. */
-import type { ExperimentBatch, Oracle } from '../../sim/world/experiment.ts';
+import type { ExperimentBatch, Oracle } from '../../sim/world/clients/experiment.ts';
 import { isWriteStep } from '../clients/sessions/step-resources.ts';
 import type { Batch } from './batch.ts';
 import { conflicts, intersects } from './calls.ts';

@@ -1,7 +1,7 @@
 /** Measures the calls that a component receives, as its callers see them. Each retry counts as a call. */
 import type { Bucketed, TimeBins } from '../base/time-bins.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import type { LinkTraffic } from '../../sim/world/traffic.ts';
+import type { LinkTraffic } from '../../sim/world/metrics/traffic.ts';
 import { controlNodes } from '../base/components.ts';
 import type { ComponentNodes } from '../map/boxes.ts';
 import { countedRequests, timedCalls, type RequestSeries } from './request-series.ts';

@@ -14,7 +14,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
-import type { LinkLatency } from '../../sim/world/traffic-latency.ts';
+import type { LinkLatency } from '../../sim/world/metrics/traffic-latency.ts';
 
 /** Latencies in µs, in the bin in which the requests ended. */
 export interface LatencySeries {

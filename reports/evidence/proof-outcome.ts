@@ -1,6 +1,6 @@
 /** Words the outcome of an experiment: the values that differ, and the senders of its requests. */
 import type { EvidenceProof } from '../../sim/run/evidence.ts';
-import type { ExperimentEvidence, Oracle } from '../../sim/world/experiment.ts';
+import type { ExperimentEvidence, Oracle } from '../../sim/world/clients/experiment.ts';
 
 export interface Difference {
   /** A table, one of its columns, or the statuses. */

@@ -1,7 +1,7 @@
 /** Formats the proof of an experiment's finding for the terminal, in about 14 lines. */
 import { truncate } from '../../sim/base/text.ts';
 import type { EvidenceEvent, EvidenceLane, EvidenceProof } from '../../sim/run/evidence.ts';
-import type { DifferingCell } from '../../sim/world/experiment.ts';
+import type { DifferingCell } from '../../sim/world/clients/experiment.ts';
 import { shorten } from '../../explain/base/shorten.ts';
 import { wrap } from '../base/wrap.ts';
 import { locationOf } from '../../explain/base/source-location.ts';

@@ -1,7 +1,7 @@
 /** The report sections of a Maelstrom test: its metrics, and the stderr of each node. */
 import { clipped, untabbed } from '../../explain/base/printable.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import type { PrintedLine } from '../../sim/world/output.ts';
+import type { PrintedLine } from '../../sim/world/recording/output.ts';
 import { maelstromMetrics } from '../views/maelstrom-metrics.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { counted, instant } from '../../explain/base/quantity.ts';

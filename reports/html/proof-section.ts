@@ -1,6 +1,6 @@
 /** The finding of an experiment: its requests side by side in time, the data that differs, the remedy and the code. */
 import type { Evidence, EvidenceEvent, EvidenceLane, EvidenceProof } from '../../sim/run/evidence.ts';
-import type { DifferingCell } from '../../sim/world/experiment.ts';
+import type { DifferingCell } from '../../sim/world/clients/experiment.ts';
 import { table } from '../base/html-table.ts';
 import { html, isolated, withCode, type Markup } from '../base/markup.ts';
 import { counted, instant, length } from '../../explain/base/quantity.ts';

@@ -1,7 +1,7 @@
 /** Aggregates the traffic between components over time. */
 import { totalsPerBin, type Bins, type TimeBins } from '../base/time-bins.ts';
 import { appendTo } from '../../sim/base/collections.ts';
-import type { LinkTraffic, Traffic } from '../../sim/world/traffic.ts';
+import type { LinkTraffic, Traffic } from '../../sim/world/metrics/traffic.ts';
 import { isControlRole } from '../base/components.ts';
 import type { ComponentNodes } from './boxes.ts';
 

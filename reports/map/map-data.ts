@@ -10,7 +10,7 @@ import { isTransient } from '../../sim/base/instantaneous-faults.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import type { Traffic } from '../../sim/world/traffic.ts';
+import type { Traffic } from '../../sim/world/metrics/traffic.ts';
 import { faultKind } from '../../explain/facts/fault-window.ts';
 import { headline } from '../../explain/facts/headline.ts';
 import { bandNodes } from '../views/lanes.ts';

@@ -10,7 +10,7 @@ import { errorLinesIn, stderrExcerpt } from '../../explain/facts/stderr-excerpt.
 import { stepsOf, type Step } from '../../explain/trace/steps.ts';
 import { preparedRowTexts } from '../../sim/base/prepared-row.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
-import type { PrintedLine } from '../../sim/world/output.ts';
+import type { PrintedLine } from '../../sim/world/recording/output.ts';
 import { evidenceLines } from '../evidence/text.ts';
 import { hasPrograms } from '../../explain/base/programs.ts';
 import { checkTexts } from '../summary/check-texts.ts';

@@ -5,7 +5,7 @@ import { onePerSubject, warning, type Warning } from '../../sim/base/diagnostics
 import { untested } from '../model/report.ts';
 import type { ExperimentSummary, SearchSummary } from '../../sim/search/results/summary.ts';
 import { failureGroups } from '../../sim/search/results/groups.ts';
-import type { Oracle } from '../../sim/world/experiment.ts';
+import type { Oracle } from '../../sim/world/clients/experiment.ts';
 import { counted } from '../../explain/base/quantity.ts';
 import { hasOccurred } from './known-texts.ts';
 import type { SearchEntry } from './search-entry.ts';

@@ -3,7 +3,7 @@ import { sum } from '../../sim/base/collections.ts';
 import { phaseRank } from '../../sim/base/phases.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import type { LinkTraffic } from '../../sim/world/traffic.ts';
+import type { LinkTraffic } from '../../sim/world/metrics/traffic.ts';
 import { memoize } from '../../explain/base/memoize.ts';
 import { componentsByNode, controlNodes } from '../base/components.ts';
 import type { NodeMetrics } from './node-metrics.ts';

@@ -5,7 +5,7 @@ import { OLD_REPRO } from '../../sim/base/diagnostics/warning.ts';
 import { diagnosticsOf } from '../../sim/migration/results.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
-import type { Traffic } from '../../sim/world/traffic.ts';
+import type { Traffic } from '../../sim/world/metrics/traffic.ts';
 import { idleOptionalNodes } from '../../explain/facts/maelstrom-run.ts';
 import { componentsWith, controlNodes, isController, isControlRole, splitInferred } from '../base/components.ts';
 import { MAX_COMPONENTS } from './components.ts';

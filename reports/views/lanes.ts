@@ -2,7 +2,7 @@
 import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
-import type { ClockTurn } from '../../sim/world/node-clock.ts';
+import type { ClockTurn } from '../../sim/world/nodes/node-clock.ts';
 import type { Step } from '../../sim/run/report-step.ts';
 import { isActiveAt } from '../../explain/facts/fault-window.ts';
 import { witnessOperations } from '../../explain/facts/witness-operations.ts';

@@ -1,6 +1,6 @@
 /** Computes a node's local clock readings at a given time. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { ClockTurn } from '../../sim/world/node-clock.ts';
+import type { ClockTurn } from '../../sim/world/nodes/node-clock.ts';
 import { instant, length } from '../../explain/base/quantity.ts';
 
 export interface LocalClock {

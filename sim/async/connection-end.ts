@@ -3,13 +3,13 @@
  * order. As in TCP, an end that has been forgotten answers with a reset, and an idle end notices nothing until then.
  */
 import type { Micros } from '../base/time.ts';
-import { isSilentTo, RESET_AFTER } from '../world/broken-connection.ts';
-import { DEFAULT_SIZE_BYTES } from '../world/call.ts';
-import { connectionReset, type CallError } from '../world/call-error.ts';
-import type { DeadConnection } from '../world/dead-connections.ts';
+import { isSilentTo, RESET_AFTER } from '../world/connections/broken-connection.ts';
+import { DEFAULT_SIZE_BYTES } from '../world/calls/call.ts';
+import { connectionReset, type CallError } from '../world/calls/call-error.ts';
+import type { DeadConnection } from '../world/connections/dead-connections.ts';
 import { EventKind } from '../world/event-kind.ts';
 import { Segment } from '../world/event-loop.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import { Delay, type NodeLoop } from './node-loop.ts';
 
 type Kind = 'connect' | 'accept' | 'message' | 'close' | 'reset';

@@ -1,8 +1,8 @@
 /** The connections of one incarnation, and the API of those that `node.connect` opens. They give up after 15 s without progress. */
 import { parsedIfJson } from '../base/values/json-text.ts';
-import { isSilentTo, RESET_AFTER } from '../world/broken-connection.ts';
-import { CallError, connectionReset } from '../world/call-error.ts';
-import type { Node } from '../world/node.ts';
+import { isSilentTo, RESET_AFTER } from '../world/connections/broken-connection.ts';
+import { CallError, connectionReset } from '../world/calls/call-error.ts';
+import type { Node } from '../world/nodes/node.ts';
 import type { InContext } from './async-context.ts';
 import { End, type ConnectionSegment, type EndOwner } from './connection-end.ts';
 import { toError } from './errors.ts';

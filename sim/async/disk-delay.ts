@@ -1,8 +1,8 @@
 /** A read or a commit that takes the time of a node's disk. */
 import { ms, type Micros } from '../base/time.ts';
 import { EventKind } from '../world/event-kind.ts';
-import type { Node } from '../world/node.ts';
-import { Op } from '../world/op.ts';
+import type { Node } from '../world/nodes/node.ts';
+import { Op } from '../world/flows/op.ts';
 
 /** A longer wait is cut into slices of this length, so that it ends soon after the disk has recovered. */
 const SLICE = ms(50);

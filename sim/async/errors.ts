@@ -1,7 +1,7 @@
 /** The errors that async nodes receive, and those with which they fail a run. */
 import { isObject } from '../base/objects.ts';
-import { CallError } from '../world/call-error.ts';
-import { skippedError } from '../world/operation-limits.ts';
+import { CallError } from '../world/calls/call-error.ts';
+import { skippedError } from '../world/clients/operation-limits.ts';
 import { SetUpError } from '../base/errors.ts';
 import { sourceLines } from '../base/source-line.ts';
 

@@ -1,9 +1,9 @@
 /** Decides for how long a run continues after its end, to see whether its pending operations end. */
 import { hours, type Micros } from '../base/time.ts';
-import { SleepOp } from '../world/call.ts';
+import { SleepOp } from '../world/calls/call.ts';
 import { EventKind } from '../world/event-kind.ts';
-import { pause, resume } from '../world/lifecycle.ts';
-import type { Node } from '../world/node.ts';
+import { pause, resume } from '../world/nodes/lifecycle.ts';
+import type { Node } from '../world/nodes/node.ts';
 import type { World } from '../world/world.ts';
 
 /**

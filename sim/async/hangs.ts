@@ -27,7 +27,7 @@ import { verdictOnProblems, type DefaultProblem } from '../check/core/default-pr
 import type { Verdict } from '../check/core/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { connectionsDueAt } from '../run/slow-connections.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import type { World } from '../world/world.ts';
 import { Extension, type Waiting } from './extension.ts';
 

@@ -2,7 +2,7 @@
 import { Attachment } from '../base/attachment.ts';
 import { valueAt } from '../base/collections.ts';
 import { DEFAULT_CHECKS, type DefaultChecks } from '../check/core/default-checks.ts';
-import type { Actor } from '../world/actor.ts';
+import type { Actor } from '../world/actors/actor.ts';
 import { ASYNC_NODE, type AsyncTraits } from '../world/event-loop.ts';
 import type { World } from '../world/world.ts';
 import { Incarnation } from './incarnation.ts';

@@ -1,8 +1,8 @@
 /** The types of the API that the function of an async node receives. */
 import type { Duration } from '../base/time.ts';
 import type { Invocation } from '../history/history.ts';
-import type { MessageOf, NodeRef, Payload, Reply } from '../world/actor.ts';
-import type { CallError } from '../world/call-error.ts';
+import type { MessageOf, NodeRef, Payload, Reply } from '../world/actors/actor.ts';
+import type { CallError } from '../world/calls/call-error.ts';
 
 // oxlint-disable-next-line no-explicit-any -- Messages need not be typed, and `unknown` would need a cast at each use.
 export type Untyped = any;

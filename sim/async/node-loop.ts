@@ -8,12 +8,12 @@
 import { SetUpError } from '../base/errors.ts';
 import { oneLine } from '../base/text.ts';
 import type { Micros } from '../base/time.ts';
-import { SleepOp } from '../world/call.ts';
-import { CallError } from '../world/call-error.ts';
+import { SleepOp } from '../world/calls/call.ts';
+import { CallError } from '../world/calls/call-error.ts';
 import { EventKind } from '../world/event-kind.ts';
 import { asyncTraitsOf, EXERCISE_FILE_FORM, type EventLoop } from '../world/event-loop.ts';
-import type { Node } from '../world/node.ts';
-import { Op } from '../world/op.ts';
+import type { Node } from '../world/nodes/node.ts';
+import { Op } from '../world/flows/op.ts';
 import type { SimulatedHost } from '../world/host/simulated-host.ts';
 import { currentLoop, setCurrentLoop } from './current-loop.ts';
 import { isRemovedOperation, toError, unhandled, Refusal } from './errors.ts';

@@ -2,7 +2,7 @@
 import { withRemedy } from '../base/guarded.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import { exitError } from '../world/host/exit.ts';
-import { exit, restartProcess } from '../world/process.ts';
+import { exit, restartProcess } from '../world/nodes/process.ts';
 import { isRemovedOperation, unhandled } from './errors.ts';
 import { builtIn } from './host-process.ts';
 import type { NodeLoop } from './node-loop.ts';

@@ -1,8 +1,8 @@
 /** Records the operations of one incarnation in the history. */
 import type { Invocation } from '../history/history.ts';
-import { SleepOp } from '../world/call.ts';
-import { CallError } from '../world/call-error.ts';
-import { OperationWithheld } from '../world/operation-limits.ts';
+import { SleepOp } from '../world/calls/call.ts';
+import { CallError } from '../world/calls/call-error.ts';
+import { OperationWithheld } from '../world/clients/operation-limits.ts';
 import { removedOperation } from './errors.ts';
 import { hangsOf, type Hangs } from './hangs.ts';
 import type { NodeLoop } from './node-loop.ts';

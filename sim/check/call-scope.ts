@@ -7,9 +7,9 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { NEVER, type Micros } from '../base/time.ts';
 import type { Operation, Outcome } from '../history/operation.ts';
 import { clientOfRequest } from '../history/request-ids.ts';
-import type { NodeRef } from '../world/actor.ts';
-import { CallError } from '../world/call-error.ts';
-import type { CallObserver, ObservedCall } from '../world/call-observer.ts';
+import type { NodeRef } from '../world/actors/actor.ts';
+import { CallError } from '../world/calls/call-error.ts';
+import type { CallObserver, ObservedCall } from '../world/calls/call-observer.ts';
 import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 

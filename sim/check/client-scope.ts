@@ -2,7 +2,7 @@
 import { ConfigError } from '../base/errors.ts';
 import { cachedClientNodeOf } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
-import type { NodeRef } from '../world/actor.ts';
+import type { NodeRef } from '../world/actors/actor.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
 import type { Verdict } from './core/verdict.ts';
 

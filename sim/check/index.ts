@@ -14,7 +14,7 @@ export {
 export { finalState } from './final-state.ts';
 export { eventuallyAlways, leadsTo, type LeadsToOptions } from './temporal.ts';
 export { forCalls, observeCalls, type CallScope } from './call-scope.ts';
-export type { CallEvent, CallObserver, ObservedCall } from '../world/call-observer.ts';
+export type { CallEvent, CallObserver, ObservedCall } from '../world/calls/call-observer.ts';
 export type { PredicateResult, Check, CheckRun, NodeView, RunView } from './core/check.ts';
 export { checkStaleness, checkVersionsBehind } from './consistency/bounded-staleness.ts';
 export type { CausalModel } from './consistency/causal.ts';

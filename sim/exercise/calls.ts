@@ -2,7 +2,7 @@
 import { programmingErrorIn } from '../base/programming-error.ts';
 import { plural } from '../base/text.ts';
 import { assertionLogOf, type Asserter } from '../check/core/assertions.ts';
-import { recordCompletion, recordInvocation } from '../world/client-operations.ts';
+import { recordCompletion, recordInvocation } from '../world/clients/client-operations.ts';
 import type { Context, Stage } from './dependency.ts';
 import type { Journal } from './journal.ts';
 import type { Action, CallArguments, ClosingOptions } from './tools.ts';

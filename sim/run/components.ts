@@ -2,7 +2,7 @@
  * Lists the components of a run. Designs, programs and services declare theirs with the node option `component`. This is
  * the only place that derives one from a node's name: for actors without that option, and for results of earlier releases.
  */
-import type { NodeComponent } from '../world/node-component.ts';
+import type { NodeComponent } from '../world/nodes/node-component.ts';
 
 /** A component of the simulated system, or a client group. Every node belongs to exactly one. */
 export interface RunComponent {

@@ -27,11 +27,11 @@ import { digestOf, finalFieldsOf } from './digest-of.ts';
 import type { Trace } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
 import { assertConserved } from '../world/conservation.ts';
-import { measureNodeMetrics } from '../world/node-metrics.ts';
+import { measureNodeMetrics } from '../world/metrics/node-metrics.ts';
 import type { World } from '../world/world.ts';
-import type { ChosenOrder } from '../world/director.ts';
+import type { ChosenOrder } from '../world/directed/director.ts';
 import { scenarioWarnings, warningsOf } from './warnings.ts';
-import { wordingOf } from '../world/narrator.ts';
+import { wordingOf } from '../world/actors/narrator.ts';
 import type { RunOptions } from './run-options.ts';
 
 export interface Finished {

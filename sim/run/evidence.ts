@@ -1,6 +1,6 @@
 /** The events that explain a violation in a run of programs, as plain data. `explain/evidence/` selects them. */
 import type { Micros } from '../base/time.ts';
-import type { ExperimentEvidence } from '../world/experiment.ts';
+import type { ExperimentEvidence } from '../world/clients/experiment.ts';
 
 /** A line of a program or of one of its packages. */
 export interface EvidenceFrame {

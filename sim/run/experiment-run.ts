@@ -2,7 +2,7 @@
 import { ConfigError } from '../base/errors.ts';
 import { hours } from '../base/time.ts';
 import { isSetUpGap } from '../check/core/set-up-problems.ts';
-import { EXPERIMENTS, type RunsExperiments, type ExperimentTask } from '../world/experiment.ts';
+import { EXPERIMENTS, type RunsExperiments, type ExperimentTask } from '../world/clients/experiment.ts';
 import type { World } from '../world/world.ts';
 import type { RunResult } from './result.ts';
 import { holds, type Scenario } from './scenario.ts';

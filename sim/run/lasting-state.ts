@@ -14,7 +14,7 @@ import { truncate } from '../base/text.ts';
 import { instantText } from '../base/time.ts';
 import { stateFields } from '../trace/state-fields.ts';
 import { asyncTraitsOf, EXERCISE_FILE_FORM, type AsyncObserver, type Globals } from '../world/event-loop.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import type { World } from '../world/world.ts';
 import { uncounted } from './counting-runs.ts';
 import type { RunResult } from './result.ts';

@@ -5,7 +5,7 @@ import { asInjected } from '../faults/inject/grace.ts';
 import type { Injector } from '../faults/inject/injector.ts';
 import { SERVICE_NAME } from '../trace/service-requests.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import type { World } from '../world/world.ts';
 import type { FaultOutcome, RunResult } from './result.ts';
 import { exceptionFor } from '../base/diagnostics/exceptions.ts';

@@ -12,7 +12,7 @@ import { LiveFaults } from '../faults/inject/live-faults.ts';
 import { slicesUntil, type Slices } from '../kernel/engine.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
 import { MistakeError } from '../world/guards/mistakes.ts';
-import { StepWatcher, type NodeStep } from '../world/steps.ts';
+import { StepWatcher, type NodeStep } from '../world/recording/steps.ts';
 import type { World } from '../world/world.ts';
 import { hangGuardOf, type HangGuard } from './hangs/hang-guard.ts';
 import { isHang } from './hangs/known-hangs.ts';

@@ -5,8 +5,8 @@ import { s, type Micros } from '../base/time.ts';
 import type { Injector } from '../faults/inject/injector.ts';
 import { slicesUntil, type EngineStatistics, type Slices } from '../kernel/engine.ts';
 import type { Limits } from '../kernel/limits.ts';
-import type { DirectedRun } from '../world/directed-run.ts';
-import { currentEventText, currentNode, isEngineEvent, withEventContext } from '../world/event-text.ts';
+import type { DirectedRun } from '../world/directed/directed-run.ts';
+import { currentEventText, currentNode, isEngineEvent, withEventContext } from '../world/recording/event-text.ts';
 import type { World } from '../world/world.ts';
 import type { HangGuard } from './hangs/hang-guard.ts';
 

@@ -12,7 +12,7 @@ import { instantText } from '../base/time.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
 import { actorWarning, type ActorWarning } from '../world/guards/actor-warning.ts';
 import { rejectMistakes } from '../world/guards/mistakes.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import type { World } from '../world/world.ts';
 import { uncounted } from './counting-runs.ts';
 import type { Scenario } from './scenario.ts';

@@ -7,10 +7,10 @@ import { checkIdOf } from '../check/core/check-id.ts';
 import type { Choices } from '../trace/exercise-record.ts';
 import type { RunResult } from './result.ts';
 import type { RunOptions } from './run-options.ts';
-import { replayOrder, orderRules, type Director, type OrderOptions } from '../world/director.ts';
-import type { OperationLimits } from '../world/operation-limits.ts';
-import type { ExperimentTask } from '../world/experiment.ts';
-import type { RequestSequence } from '../world/request-sequence.ts';
+import { replayOrder, orderRules, type Director, type OrderOptions } from '../world/directed/director.ts';
+import type { OperationLimits } from '../world/clients/operation-limits.ts';
+import type { ExperimentTask } from '../world/clients/experiment.ts';
+import type { RequestSequence } from '../world/clients/request-sequence.ts';
 
 export const REPRO_SCHEMA_VERSION = 2;
 

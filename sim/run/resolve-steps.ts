@@ -15,7 +15,7 @@ import { checkStepNodes, checkTargets, knownTargets } from '../faults/core/targe
 import type { LiveFaults } from '../faults/inject/live-faults.ts';
 import { boundTargets, isByNode, matcherOf } from '../faults/inject/step-match.ts';
 import type { FaultStep } from '../faults/kinds/step.ts';
-import type { Action, NodeStep } from '../world/steps.ts';
+import type { Action, NodeStep } from '../world/recording/steps.ts';
 import type { World } from '../world/world.ts';
 import { pilotRun, type Pilot } from './pilot.ts';
 import type { RunOptions } from './run-options.ts';

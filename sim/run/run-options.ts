@@ -3,9 +3,9 @@ import type { Micros } from '../base/time.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { TraceOptions } from '../trace/trace.ts';
-import type { Director } from '../world/director.ts';
-import type { OperationLimits } from '../world/operation-limits.ts';
-import type { TrafficOptions } from '../world/traffic.ts';
+import type { Director } from '../world/directed/director.ts';
+import type { OperationLimits } from '../world/clients/operation-limits.ts';
+import type { TrafficOptions } from '../world/metrics/traffic.ts';
 import type { WorldOptions } from '../world/world-options.ts';
 
 /** The options of `run`. */

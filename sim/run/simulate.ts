@@ -30,7 +30,7 @@ import type { Scenario } from './scenario.ts';
 import { Trace } from '../trace/trace.ts';
 import type { World } from '../world/world.ts';
 import { varyTiming, worldOf } from './world-of.ts';
-import { DirectedRun } from '../world/directed-run.ts';
+import { DirectedRun } from '../world/directed/directed-run.ts';
 import { watchGenerators } from '../random/generator-watcher.ts';
 import { withActorWarnings } from './warnings.ts';
 import { keepAborted } from './aborted-run.ts';

@@ -21,9 +21,9 @@ import { SESSION_SUMMARY } from './session-summary.ts';
 import type { World } from '../world/world.ts';
 import { withIdleWorld } from './world-of.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
-import { EXPERIMENTS } from '../world/experiment.ts';
-import { EXPLORES } from '../world/request-sequence.ts';
-import { type Node } from '../world/node.ts';
+import { EXPERIMENTS } from '../world/clients/experiment.ts';
+import { EXPLORES } from '../world/clients/request-sequence.ts';
+import { type Node } from '../world/nodes/node.ts';
 
 /** A scenario's topology, limits and profiles for generating random faults. */
 export interface NemesisOf {

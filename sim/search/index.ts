@@ -69,4 +69,4 @@ export {
   type OrderOptions,
   type OrderRules,
   type Position,
-} from '../world/director.ts';
+} from '../world/directed/director.ts';

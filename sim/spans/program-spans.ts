@@ -5,8 +5,8 @@
  * machine has only one request or operation in progress and makes no calls in the background.
  */
 import { valueAt } from '../base/collections.ts';
-import type { Node } from '../world/node.ts';
-import { StepWatcher, type Action, type StepCall } from '../world/steps.ts';
+import type { Node } from '../world/nodes/node.ts';
+import { StepWatcher, type Action, type StepCall } from '../world/recording/steps.ts';
 import type { World } from '../world/world.ts';
 import type { RunSpan, SpanList } from './run-span.ts';
 

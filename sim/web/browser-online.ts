@@ -4,7 +4,7 @@
  */
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
 import { credit } from '../world/effect.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import { fire } from './socket.ts';
 
 /** The time until the browser notices a change, in µs. At the fault's own instant, its reaction would get no step. */

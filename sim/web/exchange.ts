@@ -1,5 +1,5 @@
 /** The client's side of one request and its response, on a connection of its own as in HTTP/1.1. */
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import { IncomingBody, NO_BODY, sendBody } from './bodies.ts';
 import { requestName, type BodyPart, type Frame, type RequestHead, type ResponseHead } from './frames.ts';
 import type { Reader, WebEnd } from './web-end.ts';

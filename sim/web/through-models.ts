@@ -7,11 +7,11 @@ import { valueAt } from '../base/collections.ts';
 import { SetUpError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
 import { NEVER, s, type Micros } from '../base/time.ts';
-import { RESET_AFTER } from '../world/broken-connection.ts';
-import { isPassedOn, reject, type CallError } from '../world/call-error.ts';
-import { createCall } from '../world/create-call.ts';
+import { RESET_AFTER } from '../world/connections/broken-connection.ts';
+import { isPassedOn, reject, type CallError } from '../world/calls/call-error.ts';
+import { createCall } from '../world/calls/create-call.ts';
 import { SHOWN } from '../world/event-loop.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import {
   asHangUp,
   hasBody,

@@ -6,7 +6,7 @@
 import { End, type ConnectionSegment } from '../async/connection-end.ts';
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
 import { s, type Micros } from '../base/time.ts';
-import type { CallError } from '../world/call-error.ts';
+import type { CallError } from '../world/calls/call-error.ts';
 import { shownFrame, subscriptionOf, type Frame } from './frames.ts';
 import { noteCredentials } from './credentials.ts';
 

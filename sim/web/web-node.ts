@@ -8,7 +8,7 @@ import { valueAt } from '../base/collections.ts';
 import { SetUpError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
 import { s, type Micros } from '../base/time.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import type { ConnectionLimit, HttpCache } from './browser-http.ts';
 import { FAILED_IN_BROWSER, isNetworkError } from './exchange.ts';
 import { webFetch } from './fetch.ts';

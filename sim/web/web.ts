@@ -8,7 +8,7 @@ import { isObject } from '../base/objects.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { minutes, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import { asyncTraitsOf } from '../world/event-loop.ts';
-import type { Node } from '../world/node.ts';
+import type { Node } from '../world/nodes/node.ts';
 import type { World } from '../world/world.ts';
 
 export interface ConnectionSettings {

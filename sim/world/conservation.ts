@@ -2,9 +2,9 @@
 import { assert } from '../base/assert.ts';
 import { SimulationError } from '../base/errors.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
-import type { ConservationRule } from './actor.ts';
+import type { ConservationRule } from './actors/actor.ts';
 import { EventKind } from './event-kind.ts';
-import type { Network } from './network.ts';
+import type { Network } from './network/network.ts';
 import type { World } from './world.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** What the engine needs from the runtime of async nodes, which is in sim/async/. */
 import type { Micros } from '../base/time.ts';
-import type { Node } from './node.ts';
+import type { Node } from './nodes/node.ts';
 
 /** The event loop of one incarnation of an async node. */
 export interface EventLoop {

@@ -5,7 +5,7 @@
 import { valueAt } from '../base/collections.ts';
 import type { Micros } from '../base/time.ts';
 import { RandomStream } from '../random/stream.ts';
-import type { Node } from './node.ts';
+import type { Node } from './nodes/node.ts';
 
 export interface Freedom {
   readonly at: Micros;

@@ -1,6 +1,6 @@
 /** The interface by which checks and coverage follow a running world. */
-import type { DiskLoss } from './disk.ts';
-import type { Node } from './node.ts';
+import type { DiskLoss } from './disk/disk.ts';
+import type { Node } from './nodes/node.ts';
 
 /** Observes a running world, for checks and coverage. */
 export interface Observer {

@@ -1,9 +1,9 @@
 /** The options of a world. */
 import type { Trace } from '../trace/trace.ts';
-import type { OperationLimits } from './operation-limits.ts';
-import type { TrafficOptions } from './traffic.ts';
-import type { ExperimentTask } from './experiment.ts';
-import type { RequestSequence } from './request-sequence.ts';
+import type { OperationLimits } from './clients/operation-limits.ts';
+import type { TrafficOptions } from './metrics/traffic.ts';
+import type { ExperimentTask } from './clients/experiment.ts';
+import type { RequestSequence } from './clients/request-sequence.ts';
 
 export interface WorldOptions {
   /** The seed from which all randomness derives. */

@@ -2,7 +2,7 @@
 import { Resolver } from 'node:dns';
 import { expect, test } from '@jest/globals';
 import { always, crash, inOwnTurn, reject, run } from '../../sim/index.ts';
-import { defineModel } from '../../sim/world/actor.ts';
+import { defineModel } from '../../sim/world/actors/actor.ts';
 import { notesOf, now, play, scenarioOf, sleep, refusalOf } from './play.ts';
 
 const ids = ['a', 'b'];

@@ -6,10 +6,10 @@ import { Injector } from '../../sim/faults/inject/injector.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
 import { REPLICATED } from '../../sim/faults/core/replicated.ts';
-import { defineActor, type Flow, type NodeRef } from '../../sim/world/actor.ts';
-import { CallError } from '../../sim/world/call-error.ts';
-import type { Context } from '../../sim/world/context.ts';
-import type { NetworkOptions } from '../../sim/world/topology.ts';
+import { defineActor, type Flow, type NodeRef } from '../../sim/world/actors/actor.ts';
+import { CallError } from '../../sim/world/calls/call-error.ts';
+import type { Context } from '../../sim/world/actors/context.ts';
+import type { NetworkOptions } from '../../sim/world/network/topology.ts';
 import type { World } from '../../sim/world/world.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 

@@ -4,9 +4,9 @@ import { clog, connectionReset, isolate, pause, slow } from '../../sim/faults/co
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import { Injector } from '../../sim/faults/inject/injector.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
-import { defineActor, type NodeRef } from '../../sim/world/actor.ts';
-import { CallError } from '../../sim/world/call-error.ts';
-import type { NetworkOptions } from '../../sim/world/topology.ts';
+import { defineActor, type NodeRef } from '../../sim/world/actors/actor.ts';
+import { CallError } from '../../sim/world/calls/call-error.ts';
+import type { NetworkOptions } from '../../sim/world/network/topology.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 interface Till {

@@ -4,7 +4,7 @@ import { bandwidth, nodeBandwidth } from '../../sim/faults/constructors/index.ts
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import { Injector } from '../../sim/faults/inject/injector.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
-import { defineActor } from '../../sim/world/actor.ts';
+import { defineActor } from '../../sim/world/actors/actor.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 interface Peer {

@@ -4,7 +4,7 @@ import { crash, destroy, isolate, pause, restart, wipe } from '../../sim/faults/
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import { Injector } from '../../sim/faults/inject/injector.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
-import { defineActor, type NodeRef } from '../../sim/world/actor.ts';
+import { defineActor, type NodeRef } from '../../sim/world/actors/actor.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 import { runUnder } from './busy-world.ts';
 import { statusOf } from './observable-faults.ts';

@@ -10,7 +10,7 @@ import { readSavedRepros } from '../../harness/search/saved-repros.ts';
 import { shareOf, timeLeft } from '../../harness/search/search-plan.ts';
 import { orderRules } from '../../sim/internal.ts';
 import { defineActor, profileNamed, readParams, reproOf, run } from '../../sim/index.ts';
-import { EXPERIMENTS } from '../../sim/world/experiment.ts';
+import { EXPERIMENTS } from '../../sim/world/clients/experiment.ts';
 import { exerciseOf } from '../exercise/play.ts';
 import { temporaryFolders } from '../support/folders.ts';
 import { toyScenario } from '../support/toy-scenario.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { constant, fixedBackoff, linearizable, ms, register, s, us, type NodeRef } from '../../sim/index.ts';
 import { Trace } from '../../sim/trace/trace.ts';
-import { crash, restart } from '../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../sim/world/world.ts';
 import {
   requestMix,

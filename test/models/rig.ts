@@ -5,7 +5,7 @@
 import { constant, defineActor, ms, reject } from '../../sim/index.ts';
 import { Injector } from '../../sim/faults/inject/injector.ts';
 import { Trace } from '../../sim/trace/trace.ts';
-import { crash, restart } from '../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive } from '../support/bare-world.ts';
 

@@ -3,7 +3,7 @@ import { Comparison } from '../../programs/differential/outcomes.ts';
 import { aimed } from '../../programs/differential/scripts.ts';
 import { checkSettingsFrom } from '../../programs/checks/options.ts';
 import { accepts, entriesFor } from '../../sim/search/known/known-suspects.ts';
-import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
+import { EXPERIMENT_CHECKS } from '../../sim/world/clients/experiment.ts';
 import { FOLDER, search, sequences } from './experiments/applications.ts';
 import { expectSameVerdicts } from './experiments/renaming.ts';
 import { simulate } from './simulate.ts';

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { Mask } from '../../sim/secrets/mask.ts';
 import { matcherOf } from '../../sim/faults/inject/step-match.ts';
 import { ConfigError } from '../../sim/index.ts';
-import { StepWatcher } from '../../sim/world/steps.ts';
+import { StepWatcher } from '../../sim/world/recording/steps.ts';
 import { secretsIn } from '../../programs/secrets/env-text.ts';
 import { secretsOfVariables, credentialsInCode } from '../../sim/secrets/credentials.ts';
 

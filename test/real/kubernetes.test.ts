@@ -6,7 +6,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { HorizontalAutoscaler } from '../../models/deployment/horizontal-autoscaler.ts';
 import { s } from '../../sim/index.ts';
-import { Supervisor } from '../../sim/world/supervisor.ts';
+import { Supervisor } from '../../sim/world/nodes/supervisor.ts';
 import { counterOf, runLines, successRate } from '../support/run-design.ts';
 
 const service = (fields, faults, seconds, ...others) =>

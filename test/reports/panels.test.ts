@@ -12,7 +12,7 @@ import { clockLines, localClock } from '../../reports/views/node-clock.ts';
 import { stateStrips } from '../../reports/views/state-strips.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { Metrics, run, type RunResult, type Scenario } from '../../sim/index.ts';
-import { NodeClock } from '../../sim/world/node-clock.ts';
+import { NodeClock } from '../../sim/world/nodes/node-clock.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
 
 const runs = new Map<string, RunResult>();

@@ -1,6 +1,6 @@
 /** Builds the result of an experiment's proof from a short script of calls, without running any program. */
 import { defineScenario, holds, run } from '../../sim/index.ts';
-import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
+import { EXPERIMENT_CHECKS } from '../../sim/world/clients/experiment.ts';
 
 export const START = 1_000_000;
 /** The line of the function through which every statement passes. */

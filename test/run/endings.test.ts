@@ -4,7 +4,7 @@ import { always, ms, pause, run, s } from '../../sim/index.ts';
 import { abortedResult, classifyError, orAborted } from '../../sim/run/aborted-run.ts';
 import { reproOf } from '../../sim/run/repro.ts';
 import { sharedBaseline, withSharedBaseline } from '../../sim/run/shared-baseline.ts';
-import { defineModel } from '../../sim/world/actor.ts';
+import { defineModel } from '../../sim/world/actors/actor.ts';
 import { errorOf, finalCheck, idle, scenarioOf, ticker } from './ticking.ts';
 
 const throwsAt = (tick, thrown = new Error('secret')) =>

@@ -5,7 +5,7 @@ import { SIMULATION_GAP } from '../../sim/check/core/gaps.ts';
 import { SET_UP_PROBLEMS } from '../../sim/check/core/set-up-problems.ts';
 import { always, crash, ms, run, s, violates } from '../../sim/index.ts';
 import { withSharedBaseline } from '../../sim/run/shared-baseline.ts';
-import { EXPERIMENTS } from '../../sim/world/experiment.ts';
+import { EXPERIMENTS } from '../../sim/world/clients/experiment.ts';
 import { errorOf, idle, scenarioOf } from './ticking.ts';
 
 const REPORT = { batches: [{}], executions: 1, tested: ['PUT /'], untested: [], suspects: [] };

@@ -9,7 +9,7 @@ import { always, asyncNodes, ConfigError, defineScenario, explore, holds, inOwnT
 import { profileNamed, parseSchedule } from '../../sim/index.ts';
 import { NEVER_HANGS } from '../../sim/run/aborted-run.ts';
 import { pilotRun } from '../../sim/run/pilot.ts';
-import { orderRules } from '../../sim/world/director.ts';
+import { orderRules } from '../../sim/world/directed/director.ts';
 import { scenarioRuns } from '../../testing/index.ts';
 import { runOrrery } from '../support/command.ts';
 import { temporaryFolder } from '../support/folders.ts';

@@ -5,8 +5,8 @@ import { REPLICATED } from '../../sim/faults/core/replicated.ts';
 import { REPLICA_GROUP } from '../../sim/faults/nemesis/topology.ts';
 import { always, defineScenario, nemesisOf, run, span, withId } from '../../sim/index.ts';
 import { SESSION_SUMMARY } from '../../sim/run/session-summary.ts';
-import { EXPERIMENTS } from '../../sim/world/experiment.ts';
-import { EXPLORES } from '../../sim/world/request-sequence.ts';
+import { EXPERIMENTS } from '../../sim/world/clients/experiment.ts';
+import { EXPLORES } from '../../sim/world/clients/request-sequence.ts';
 import { errorOf, finalCheck, idle, scenarioOf } from './ticking.ts';
 
 const named = (id, name) =>

@@ -4,7 +4,7 @@ import { headline } from '../../explain/facts/headline.ts';
 import { readerOf } from '../../explain/facts/trace-reader.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { run, type Scenario } from '../../sim/index.ts';
-import { partialCrashText } from '../../sim/world/partial-crash.ts';
+import { partialCrashText } from '../../sim/world/disk/partial-crash.ts';
 
 const runOf = (name: string, record = false) => {
   const scenario = bundledScenarios.find((one) => one.name === name) as Scenario;

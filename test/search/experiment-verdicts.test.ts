@@ -5,7 +5,7 @@ import { searchOutline } from '../../reports/search/search-outline.ts';
 import { NO_COVERAGE } from '../../sim/search/coverage/coverage.ts';
 import { wantedRuns } from '../../sim/search/results/experiment-log.ts';
 import { resultsOf, withExperiments } from '../../sim/search/results/experiment-summary.ts';
-import { EXPERIMENT_CHECKS } from '../../sim/world/experiment.ts';
+import { EXPERIMENT_CHECKS } from '../../sim/world/clients/experiment.ts';
 
 const check = EXPERIMENT_CHECKS.race;
 const EMPTY = { batches: [], executions: 1, tested: [], untested: [], suspects: [] };

@@ -10,7 +10,7 @@ import { exploreOrders, searchOrders } from '../../sim/search/orders/explore-ord
 import type { OrderFinding } from '../../sim/search/orders/order-finding.ts';
 import { pct, pctBound } from '../../sim/search/orders/pct.ts';
 import { randomOrder } from '../../sim/search/orders/random-order.ts';
-import { replayOrder, orderRules, type OrderOptions } from '../../sim/world/director.ts';
+import { replayOrder, orderRules, type OrderOptions } from '../../sim/world/directed/director.ts';
 import { holds, type Scenario } from '../../sim/run/scenario.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
 import { alternation, lostUpdate, quorumRegister, racing, sending, ticking } from './order-scenarios.ts';

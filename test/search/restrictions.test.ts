@@ -5,7 +5,7 @@ import { searchMarkdown, searchPage, searchText } from '../../reports/index.ts';
 import { excludedFaults } from '../../reports/search/restriction-texts.ts';
 import { defineScenario, holds, profileNamed, s, type NemesisLimits, type SearchSummary } from '../../sim/index.ts';
 import { emptySummary } from '../support/empty-summary.ts';
-import { defineModel } from '../../sim/world/actor.ts';
+import { defineModel } from '../../sim/world/actors/actor.ts';
 
 const ROLES = { web1: 'web', web2: 'web', db: 'store', ann: 'client' };
 

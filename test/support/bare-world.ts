@@ -2,9 +2,9 @@
 import { limitsFrom } from '../../sim/kernel/limits.ts';
 import { runUntil } from '../../sim/kernel/engine.ts';
 import type { Trace } from '../../sim/trace/trace.ts';
-import type { Actor, Flow } from '../../sim/world/actor.ts';
-import type { Context } from '../../sim/world/context.ts';
-import type { NodeOptions } from '../../sim/world/node.ts';
+import type { Actor, Flow } from '../../sim/world/actors/actor.ts';
+import type { Context } from '../../sim/world/actors/context.ts';
+import type { NodeOptions } from '../../sim/world/nodes/node.ts';
 import { World } from '../../sim/world/world.ts';
 
 export const newWorld = (seed = 'test', trace?: Trace): World => {

@@ -1,8 +1,8 @@
 /** A fault for property tests that drive a world directly. */
 import * as fc from 'fast-check';
 import { ms } from '../../sim/index.ts';
-import { crash, pause, restart, resume } from '../../sim/world/lifecycle.ts';
-import type { Node } from '../../sim/world/node.ts';
+import { crash, pause, restart, resume } from '../../sim/world/nodes/lifecycle.ts';
+import type { Node } from '../../sim/world/nodes/node.ts';
 import type { World } from '../../sim/world/world.ts';
 
 export interface Incident {

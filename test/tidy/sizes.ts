@@ -8,8 +8,8 @@ export const MAX_FUNCTION_LINES = 70;
 /** These have one job, and splitting them would only scatter it. */
 const LONG_FILES = [
   'sim/kernel/event-queue.ts',
-  'sim/world/context.ts',
-  'sim/world/network.ts',
+  'sim/world/actors/context.ts',
+  'sim/world/network/network.ts',
   'sim/world/world.ts',
   'test/models/balancer/balancer.test.ts',
   'test/tidy/tidy.test.ts',

@@ -98,13 +98,13 @@ describe('directions', () => {
     ['sim/trace/trace.ts', `import { histogram } from '../metrics/histogram.ts';`],
     ['sim/check/core/verdict.ts', `import { run } from '../../run/run.ts';`],
     ['sim/run/run.ts', `import { search } from '../search/search.ts';`],
-    ['sim/world/node.ts', `import { run } from '../index.ts';`],
-    ['sim/world/node.ts', `import { raft } from '../../models/raft/raft.ts';`],
-    ['sim/world/node.ts', `import { raft } from 'orrery/models';`],
+    ['sim/world/nodes/node.ts', `import { run } from '../index.ts';`],
+    ['sim/world/nodes/node.ts', `import { raft } from '../../models/raft/raft.ts';`],
+    ['sim/world/nodes/node.ts', `import { raft } from 'orrery/models';`],
     ['models/raft/raft.ts', `import { us } from '../../sim/base/time.ts';`],
     ['models/raft/raft.ts', `import type { Micros } from '../../sim/base/time.ts';`],
     ['models/raft/raft.ts', `import { splitBrain } from '../../scenarios/split-brain.ts';`],
-    ['scenarios/split-brain.ts', `import { node } from '../sim/world/node.ts';`],
+    ['scenarios/split-brain.ts', `import { node } from '../sim/world/nodes/node.ts';`],
     ['scenarios/split-brain.ts', `import { html } from '../reports/html.ts';`],
     ['reports/html/report.ts', `import { run } from '../../sim/run.ts';`],
     ['reports/html/report.ts', `import { raft } from '../../models/index.ts';`],
@@ -141,11 +141,11 @@ describe('directions', () => {
   });
 
   test.each([
-    ['sim/world/node.ts', `import alea from 'seedrandom/lib/alea.js';`],
+    ['sim/world/nodes/node.ts', `import alea from 'seedrandom/lib/alea.js';`],
     ['sim/kernel/engine.ts', `import { produce } from 'immer';`],
     ['models/raft/raft.ts', `import exp from '@stdlib/math-base-special-exp';`],
     ['reports/formats/text.ts', `import chalk from 'chalk';`],
-    ['sim/world/node.ts', `import { readFileSync } from 'node:fs';`],
+    ['sim/world/nodes/node.ts', `import { readFileSync } from 'node:fs';`],
     ['reports/html/report.ts', `import { readFileSync } from 'node:fs';`],
     ['cli/orrery.ts', `import { readFileSync } from 'fs';`],
     ['cli/orrery.ts', `import leftPad from 'left-pad';`],
@@ -155,7 +155,7 @@ describe('directions', () => {
 
   test.each([
     ['sim/random/source.ts', `import alea from 'seedrandom/lib/alea.js';`],
-    ['sim/world/recorded-path.ts', `import { produceWithPatches } from 'immer';`],
+    ['sim/world/recording/recorded-path.ts', `import { produceWithPatches } from 'immer';`],
     ['cli/orrery.ts', `import { readFileSync } from 'node:fs';`],
     ['bench/main.ts', `import { performance } from 'node:perf_hooks';`],
   ])('the package is welcome in %s: %s', (path, text) => {

@@ -5,7 +5,7 @@ import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { bundledScenarios } from '../../scenarios/index.ts';
 import { run } from '../../sim/index.ts';
 import { addChanges } from '../../sim/trace/state-changes.ts';
-import { WriteTracker } from '../../sim/world/write-tracker.ts';
+import { WriteTracker } from '../../sim/world/recording/write-tracker.ts';
 
 const initial = () => ({
   count: 0,

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
 import { constant } from '../../sim/random/distribution.ts';
-import { reject } from '../../sim/world/call-error.ts';
-import { crash, destroy, pause, resume } from '../../sim/world/lifecycle.ts';
+import { reject } from '../../sim/world/calls/call-error.ts';
+import { crash, destroy, pause, resume } from '../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { reject } from '../../sim/world/call-error.ts';
-import { AllOp, AnyOp, QuorumOp, RaceOp } from '../../sim/world/combine.ts';
-import { FlowList } from '../../sim/world/flow.ts';
-import { Op } from '../../sim/world/op.ts';
+import { reject } from '../../sim/world/calls/call-error.ts';
+import { AllOp, AnyOp, QuorumOp, RaceOp } from '../../sim/world/flows/combine.ts';
+import { FlowList } from '../../sim/world/flows/flow.ts';
+import { Op } from '../../sim/world/flows/op.ts';
 
 class ManualOp extends Op {
   start() {}

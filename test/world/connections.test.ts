@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { ms } from '../../sim/base/time.ts';
 import { constant } from '../../sim/random/distribution.ts';
-import { crash } from '../../sim/world/lifecycle.ts';
+import { crash } from '../../sim/world/nodes/lifecycle.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 const actor = { role: 'server', init: () => ({}), on: { get() {} } };

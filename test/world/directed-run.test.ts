@@ -4,9 +4,9 @@ import { ms, s } from '../../sim/base/time.ts';
 import { finished } from '../../sim/kernel/engine.ts';
 import { limitsFrom } from '../../sim/kernel/limits.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
-import { directedDraws } from '../../sim/world/directed-draws.ts';
-import { DirectedRun } from '../../sim/world/directed-run.ts';
-import { orderRules } from '../../sim/world/director.ts';
+import { directedDraws } from '../../sim/world/directed/directed-draws.ts';
+import { DirectedRun } from '../../sim/world/directed/directed-run.ts';
+import { orderRules } from '../../sim/world/directed/director.ts';
 import { World } from '../../sim/world/world.ts';
 import { newWorld, runner } from '../support/bare-world.ts';
 

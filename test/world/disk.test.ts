@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { canonicalJson } from '../../sim/base/values/json.ts';
 import { ms, s } from '../../sim/base/time.ts';
 import { Trace } from '../../sim/trace/trace.ts';
-import { defineActor } from '../../sim/world/actor.ts';
-import type { CrashKeeps } from '../../sim/world/disk.ts';
+import { defineActor } from '../../sim/world/actors/actor.ts';
+import type { CrashKeeps } from '../../sim/world/disk/disk.ts';
 import { drive, logOf, newWorld } from '../support/bare-world.ts';
 
 describe('data on a disk', () => {

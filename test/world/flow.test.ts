@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
-import { CallError, reject } from '../../sim/world/call-error.ts';
-import { fixedBackoff } from '../../sim/world/retry.ts';
-import { defineActor, type Flow, type NodeRef } from '../../sim/world/actor.ts';
+import { CallError, reject } from '../../sim/world/calls/call-error.ts';
+import { fixedBackoff } from '../../sim/world/flows/retry.ts';
+import { defineActor, type Flow, type NodeRef } from '../../sim/world/actors/actor.ts';
 import { drive, logOf, newWorld, runner } from '../support/bare-world.ts';
 
 interface Echo {

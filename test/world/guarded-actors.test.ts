@@ -1,7 +1,7 @@
 /** The validation of an actor, and the search for operations that nothing has waited for. */
 import { expect, test } from '@jest/globals';
 import { ConfigError } from '../../sim/index.ts';
-import { defineModel } from '../../sim/world/actor.ts';
+import { defineModel } from '../../sim/world/actors/actor.ts';
 import { checkActor } from '../../sim/world/guards/check-actor.ts';
 import { ForgottenWaits } from '../../sim/world/guards/forgotten-waits.ts';
 import { drive, newWorld } from '../support/bare-world.ts';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
 import { constant } from '../../sim/random/distribution.ts';
-import { pause, resume } from '../../sim/world/lifecycle.ts';
+import { pause, resume } from '../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive, runner } from '../support/bare-world.ts';
 

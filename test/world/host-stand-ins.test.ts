@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { standIns } from '../../sim/base/stand-ins.ts';
 import { always, defineScenario, finalState, holds, run } from '../../sim/index.ts';
-import { defineModel } from '../../sim/world/actor.ts';
+import { defineModel } from '../../sim/world/actors/actor.ts';
 import { interceptAlso, interceptHost, originalOf, withHostWrappers } from '../../sim/world/host/calls.ts';
 import { Patch } from '../../sim/world/host/patch.ts';
 import { observedUnixMs, SimulatedHost } from '../../sim/world/host/simulated-host.ts';

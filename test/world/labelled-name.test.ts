@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { labelledName } from '../../sim/world/labelled-name.ts';
+import { labelledName } from '../../sim/world/metrics/labelled-name.ts';
 
 test('labels are parsed correctly for any values', async () => {
   const label = fc.tuple(fc.constantFrom('a', '_b', 'c1'), fc.string());

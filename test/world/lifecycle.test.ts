@@ -2,9 +2,9 @@ import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ms, NEVER } from '../../sim/base/time.ts';
 import { assertConserved } from '../../sim/world/conservation.ts';
-import { crash, destroy, pause, restart, resume, wipe } from '../../sim/world/lifecycle.ts';
-import { waitingAt } from '../../sim/world/load-backlog.ts';
-import { exit } from '../../sim/world/process.ts';
+import { crash, destroy, pause, restart, resume, wipe } from '../../sim/world/nodes/lifecycle.ts';
+import { waitingAt } from '../../sim/world/clients/load-backlog.ts';
+import { exit } from '../../sim/world/nodes/process.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 
 /** Returns a node that has run for 10 ms. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Actor } from '../../sim/world/actor.ts';
-import type { Measured } from '../../sim/world/meters.ts';
-import { crash, restart } from '../../sim/world/lifecycle.ts';
+import type { Actor } from '../../sim/world/actors/actor.ts';
+import type { Measured } from '../../sim/world/metrics/meters.ts';
+import { crash, restart } from '../../sim/world/nodes/lifecycle.ts';
 import type { World } from '../../sim/world/world.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 

@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
-import { defineActor, type NodeRef } from '../../sim/world/actor.ts';
-import { reject, type CallError } from '../../sim/world/call-error.ts';
+import { defineActor, type NodeRef } from '../../sim/world/actors/actor.ts';
+import { reject, type CallError } from '../../sim/world/calls/call-error.ts';
 import { PairKeys } from '../../sim/random/pair-keys.ts';
-import { crash } from '../../sim/world/lifecycle.ts';
-import type { Condition, Disturbance } from '../../sim/world/link.ts';
-import { LinkTable } from '../../sim/world/link-table.ts';
-import type { NetworkOptions } from '../../sim/world/topology.ts';
+import { crash } from '../../sim/world/nodes/lifecycle.ts';
+import type { Condition, Disturbance } from '../../sim/world/network/link.ts';
+import { LinkTable } from '../../sim/world/network/link-table.ts';
+import type { NetworkOptions } from '../../sim/world/network/topology.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive, runner } from '../support/bare-world.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
-import type { CallError } from '../../sim/world/call-error.ts';
-import { crash, destroy, pause, restart, resume } from '../../sim/world/lifecycle.ts';
-import { NodeClock } from '../../sim/world/node-clock.ts';
-import { defineActor } from '../../sim/world/actor.ts';
-import type { NodeOptions } from '../../sim/world/node.ts';
+import type { CallError } from '../../sim/world/calls/call-error.ts';
+import { crash, destroy, pause, restart, resume } from '../../sim/world/nodes/lifecycle.ts';
+import { NodeClock } from '../../sim/world/nodes/node-clock.ts';
+import { defineActor } from '../../sim/world/actors/actor.ts';
+import type { NodeOptions } from '../../sim/world/nodes/node.ts';
 import type { World } from '../../sim/world/world.ts';
 import { drive, logOf, newWorld } from '../support/bare-world.ts';
 

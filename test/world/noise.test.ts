@@ -3,10 +3,10 @@ import { ms, s } from '../../sim/base/time.ts';
 import { ActiveFault } from '../../sim/faults/inject/active-fault.ts';
 import { KeyedRandom } from '../../sim/random/keyed-random.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
-import { isLost } from '../../sim/world/link-fate.ts';
-import { NodeClock } from '../../sim/world/node-clock.ts';
-import { nominalLatencies } from '../../sim/world/nominal-latency.ts';
-import { NtpClient } from '../../sim/world/ntp.ts';
+import { isLost } from '../../sim/world/network/link-fate.ts';
+import { NodeClock } from '../../sim/world/nodes/node-clock.ts';
+import { nominalLatencies } from '../../sim/world/network/nominal-latency.ts';
+import { NtpClient } from '../../sim/world/nodes/ntp.ts';
 import { newWorld } from '../support/bare-world.ts';
 
 const fault = ({ world }, fields = {}) => ({

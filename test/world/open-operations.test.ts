@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { OpenOperations } from '../../sim/world/open-operations.ts';
+import { OpenOperations } from '../../sim/world/clients/open-operations.ts';
 
 test.each([3, 64, 200])('%i open operations are listed in the order of invocation, like a Set', (count) => {
   const open = new OpenOperations();

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { PendingWrites } from '../../sim/world/pending-writes.ts';
+import { PendingWrites } from '../../sim/world/disk/pending-writes.ts';
 
 test('pending writes behave like a list that each flush filters', async () => {
   const step = fc.record({

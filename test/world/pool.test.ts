@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ms } from '../../sim/base/time.ts';
-import type { Flow } from '../../sim/world/actor.ts';
-import type { CallError } from '../../sim/world/call-error.ts';
-import type { Context } from '../../sim/world/context.ts';
-import { crash, restart } from '../../sim/world/lifecycle.ts';
+import type { Flow } from '../../sim/world/actors/actor.ts';
+import type { CallError } from '../../sim/world/calls/call-error.ts';
+import type { Context } from '../../sim/world/actors/context.ts';
+import { crash, restart } from '../../sim/world/nodes/lifecycle.ts';
 import { drive, logOf, newWorld, runner } from '../support/bare-world.ts';
 
 type Log = (line: string) => void;

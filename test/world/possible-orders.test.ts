@@ -2,10 +2,10 @@
 import { expect, test } from '@jest/globals';
 import { finished } from '../../sim/kernel/engine.ts';
 import { limitsFrom } from '../../sim/kernel/limits.ts';
-import { DirectedRun } from '../../sim/world/directed-run.ts';
-import { orderRules } from '../../sim/world/director.ts';
-import { pause, resume } from '../../sim/world/lifecycle.ts';
-import { OrderState } from '../../sim/world/order-state.ts';
+import { DirectedRun } from '../../sim/world/directed/directed-run.ts';
+import { orderRules } from '../../sim/world/directed/director.ts';
+import { pause, resume } from '../../sim/world/nodes/lifecycle.ts';
+import { OrderState } from '../../sim/world/directed/order-state.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 
 /** Runs the nodes `a` and `b`, which log the labels of their messages and timers. */

@@ -2,9 +2,9 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ms } from '../../sim/base/time.ts';
-import { crash, pause, restart, resume } from '../../sim/world/lifecycle.ts';
-import { closeSockets, exit, processOf, resetSockets, restartProcess, signal } from '../../sim/world/process.ts';
-import { Supervisor } from '../../sim/world/supervisor.ts';
+import { crash, pause, restart, resume } from '../../sim/world/nodes/lifecycle.ts';
+import { closeSockets, exit, processOf, resetSockets, restartProcess, signal } from '../../sim/world/nodes/process.ts';
+import { Supervisor } from '../../sim/world/nodes/supervisor.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 
 const ACTIONS = {

@@ -3,8 +3,8 @@ import * as fc from 'fast-check';
 import { copyOf } from '../../sim/base/values/copy-of.ts';
 import { ms, s } from '../../sim/base/time.ts';
 import { Trace, type StatePatch } from '../../sim/trace/trace.ts';
-import { defineActor, defineModel } from '../../sim/world/actor.ts';
-import { crash, restart } from '../../sim/world/lifecycle.ts';
+import { defineActor, defineModel } from '../../sim/world/actors/actor.ts';
+import { crash, restart } from '../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive } from '../support/bare-world.ts';
 

@@ -3,9 +3,9 @@ import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { Trace } from '../../sim/trace/trace.ts';
 import { run } from '../../sim/index.ts';
-import { defineModel } from '../../sim/world/actor.ts';
+import { defineModel } from '../../sim/world/actors/actor.ts';
 import { Snapshots } from '../../sim/base/values/snapshots.ts';
-import { WriteTracker } from '../../sim/world/write-tracker.ts';
+import { WriteTracker } from '../../sim/world/recording/write-tracker.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 import { ticking } from './ticking.ts';
 

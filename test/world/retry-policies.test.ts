@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { CallError } from '../../sim/world/call-error.ts';
-import * as retry from '../../sim/world/retry.ts';
+import { CallError } from '../../sim/world/calls/call-error.ts';
+import * as retry from '../../sim/world/flows/retry.ts';
 
 test('each backoff has the range of Brooker’s formula', async () => {
   const even = fc.nat(500).map((n) => 2 * n);

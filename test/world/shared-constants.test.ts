@@ -1,8 +1,8 @@
 /** A constant that `init` returns to several nodes behaves as if each incarnation had created its own. */
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { crash, restart } from '../../sim/world/lifecycle.ts';
-import { signal } from '../../sim/world/process.ts';
+import { crash, restart } from '../../sim/world/nodes/lifecycle.ts';
+import { signal } from '../../sim/world/nodes/process.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 
 const indexed = (create, view = (cell) => cell) => ({

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { ms } from '../../sim/base/time.ts';
-import { defineModel } from '../../sim/world/actor.ts';
+import { defineModel } from '../../sim/world/actors/actor.ts';
 import { SimulatedHost } from '../../sim/world/host/simulated-host.ts';
 import { drive, newWorld } from '../support/bare-world.ts';
 

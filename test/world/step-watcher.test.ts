@@ -1,8 +1,8 @@
 /** The steps at which a search can aim faults. */
 import { expect, test } from '@jest/globals';
 import { ms } from '../../sim/base/time.ts';
-import { crash } from '../../sim/world/lifecycle.ts';
-import { StepWatcher } from '../../sim/world/steps.ts';
+import { crash } from '../../sim/world/nodes/lifecycle.ts';
+import { StepWatcher } from '../../sim/world/recording/steps.ts';
 import { newWorld } from '../support/bare-world.ts';
 
 function watched() {

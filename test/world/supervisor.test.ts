@@ -4,8 +4,8 @@ import { crash as crashFault, isolate, restart as restartFault } from '../../sim
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import { Injector } from '../../sim/faults/inject/injector.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
-import { defineActor } from '../../sim/world/actor.ts';
-import type { SupervisorOptions } from '../../sim/world/supervisor.ts';
+import { defineActor } from '../../sim/world/actors/actor.ts';
+import type { SupervisorOptions } from '../../sim/world/nodes/supervisor.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 const database = defineActor<object, { hello(p: object): void }>({

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { StepWatcher } from '../../sim/world/steps.ts';
+import { StepWatcher } from '../../sim/world/recording/steps.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 test.each([

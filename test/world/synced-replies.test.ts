@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { s } from '../../sim/base/time.ts';
-import { defineActor, defineModel } from '../../sim/world/actor.ts';
+import { defineActor, defineModel } from '../../sim/world/actors/actor.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 test.each([

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { defineActor, ms, s } from '../../sim/index.ts';
-import { CallLatencies } from '../../sim/world/traffic-latency.ts';
+import { CallLatencies } from '../../sim/world/metrics/traffic-latency.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive, runner } from '../support/bare-world.ts';
 import { runWithTraffic } from '../support/run-design.ts';

@@ -12,8 +12,8 @@ import {
   type Traffic,
 } from '../../sim/index.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
-import { crash as crashNode } from '../../sim/world/lifecycle.ts';
-import type { TrafficCounts } from '../../sim/world/traffic.ts';
+import { crash as crashNode } from '../../sim/world/nodes/lifecycle.ts';
+import type { TrafficCounts } from '../../sim/world/metrics/traffic.ts';
 import { drive, runner } from '../support/bare-world.ts';
 import { World } from '../../sim/world/world.ts';
 

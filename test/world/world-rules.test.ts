@@ -5,9 +5,9 @@ import { ms, NEVER } from '../../sim/base/time.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
 import { Injector } from '../../sim/faults/inject/injector.ts';
 import { crash, stall } from '../../sim/index.ts';
-import { CallError } from '../../sim/world/call-error.ts';
-import { OperationWithheld } from '../../sim/world/operation-limits.ts';
-import { carrying } from '../../sim/world/request-sequence.ts';
+import { CallError } from '../../sim/world/calls/call-error.ts';
+import { OperationWithheld } from '../../sim/world/clients/operation-limits.ts';
+import { carrying } from '../../sim/world/clients/request-sequence.ts';
 import { World } from '../../sim/world/world.ts';
 import { drive, logOf, newWorld, runner } from '../support/bare-world.ts';
 

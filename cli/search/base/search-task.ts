@@ -22,7 +22,7 @@ import type { SearchTiming, Stress } from '../../../sim/search/strategies/stress
 import type { RunCounts } from '../../../sim/search/trials/run-counter.ts';
 import type { StrategyChoice } from '../../../harness/pages/file-names.ts';
 import type { LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
-import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
+import type { RequestSequence } from '../../../sim/world/clients/request-sequence.ts';
 import type { KeptFinding } from '../../../harness/search/result-files.ts';
 import type { ReportTarget } from '../../../harness/search/finding-report.ts';
 import type { Observed } from '../../../harness/search/run-observer.ts';

@@ -14,7 +14,7 @@ import { resolveLimits } from '../../../sim/faults/nemesis/limits.ts';
 import { ConfigError, nemesisOf } from '../../../sim/index.ts';
 import type { SessionSummary } from '../../../sim/run/session-summary.ts';
 import { NO_COVERAGE } from '../../../sim/search/coverage/coverage.ts';
-import { carrying } from '../../../sim/world/request-sequence.ts';
+import { carrying } from '../../../sim/world/clients/request-sequence.ts';
 import { nextStepLine, setUpProblemsOf, type FirstRun } from '../../compose/next-step.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { checkWritable, readText, writeAtomically } from '../../../harness/host/files.ts';

@@ -7,7 +7,7 @@ import { checkSequenceSteps } from '../../../programs/clients/exploration/check-
 import { isRecord } from '../../../sim/base/objects.ts';
 import { preparedRowTexts } from '../../../sim/base/prepared-row.ts';
 import { ConfigError } from '../../../sim/index.ts';
-import type { ExploredSequence } from '../../../sim/world/request-sequence.ts';
+import type { ExploredSequence } from '../../../sim/world/clients/request-sequence.ts';
 
 const HEADER = `# For each load and operation, the steps that made it succeed. A search replays a few in each schedule.
 # You can correct and add sequences. An edited file is never overwritten, and the operations that it lacks are explored.

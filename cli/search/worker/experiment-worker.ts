@@ -15,7 +15,11 @@ import { isCheckNamed } from '../../../sim/check/core/check-id.ts';
 import type { ExperimentOutcome, ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
 import { subjectSignature } from '../../../sim/search/trials/signature.ts';
 import { classifyViolation } from '../../../sim/search/trials/violation-kind.ts';
-import { EXPERIMENT_CHECKS, type ExperimentCall, type ExperimentEvidence } from '../../../sim/world/experiment.ts';
+import {
+  EXPERIMENT_CHECKS,
+  type ExperimentCall,
+  type ExperimentEvidence,
+} from '../../../sim/world/clients/experiment.ts';
 import { messageOf } from '../../../harness/host/error-location.ts';
 import { recordedRun } from '../../../harness/pages/recordings.ts';
 import type { Experimented, SearchSetting } from '../base/search-task.ts';

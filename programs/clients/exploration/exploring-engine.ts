@@ -3,7 +3,7 @@
  * requests of all, so that a user's ids and login work across services.
  */
 import { ConfigError, KeyedRandom, type Context, type Micros, type World } from '../../../sim/internal.ts';
-import { carrying, EXPLORES, type ExploredSequence } from '../../../sim/world/request-sequence.ts';
+import { carrying, EXPLORES, type ExploredSequence } from '../../../sim/world/clients/request-sequence.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import { secretsOf } from '../../secrets/run-secrets.ts';
 import { databasesIn } from '../load/databases.ts';

@@ -1,6 +1,6 @@
 /** Sends each sequence once, so that the checks know its normal behaviour, and then repeats it while faults may occur. */
 import { KeyedRandom, type Micros } from '../../../sim/index.ts';
-import type { RequestSequence } from '../../../sim/world/request-sequence.ts';
+import type { RequestSequence } from '../../../sim/world/clients/request-sequence.ts';
 import type { LoadSchedule } from '../load/options.ts';
 import { isServerFailure, succeeded } from '../sessions/exchange.ts';
 import { SECOND } from '../sessions/session.ts';

@@ -3,7 +3,7 @@
  * write may also need state that it does not name, as a checkout needs a cart, so new users try the sequence, and
  * earlier writes are added until it works.
  */
-import type { ExploredSequence } from '../../../sim/world/request-sequence.ts';
+import type { ExploredSequence } from '../../../sim/world/clients/request-sequence.ts';
 import { isAccount, stem } from '../openapi/names.ts';
 import { insertsInto, tablesReadBy } from '../rows/lookups.ts';
 import { hadEffect, isServerFailure, succeeded } from '../sessions/exchange.ts';

@@ -1,6 +1,6 @@
 /** Runs the users of `httpLoad`: it waits for the service, finds its document, runs sessions, and starts the audit. */
 import { KeyedRandom, type Context, type Micros, type World } from '../../../sim/internal.ts';
-import { EXPERIMENTS, type ExperimentReport } from '../../../sim/world/experiment.ts';
+import { EXPERIMENTS, type ExperimentReport } from '../../../sim/world/clients/experiment.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import type { LoadDriver, LoadSchedule } from '../load/options.ts';
 import { isExcluded } from '../openapi/exclude.ts';

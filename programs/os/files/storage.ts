@@ -28,7 +28,7 @@ export interface StoredRecord {
   readonly condition: 'intact' | 'torn' | 'corrupt';
 }
 
-/** A node's disk with the operations that are not part of the public interface. sim/world/disk.ts documents them. */
+/** A node's disk with the operations that are not part of the public interface. sim/world/disk/disk.ts documents them. */
 export type Device = Context['disk'] & {
   writesBackAfter: number;
   appendAllocated(file: string, value: unknown): void;

@@ -1,6 +1,6 @@
 /** Gives the map the intervals and series of the charts, so that the headline, the map and the legends agree. */
 import { sum } from '../../../sim/base/collections.ts';
-import type { Durations, LinkLatency, TrafficLatency } from '../../../sim/world/traffic-latency.ts';
+import type { Durations, LinkLatency, TrafficLatency } from '../../../sim/world/metrics/traffic-latency.ts';
 import { totalsPerBin } from '../../base/time-bins.ts';
 import type { DashboardData } from '../../dashboard/dashboard-data.ts';
 import { isRequest } from '../../dashboard/incoming-calls.ts';

@@ -17,7 +17,7 @@ import { summariseLoad } from '../../summary/run-summary.ts';
 import { violationTime } from '../../../explain/facts/violation-time.ts';
 import { totalsPerBin } from '../../base/time-bins.ts';
 import { clientGroups, run, type RunResult, type Scenario, readParams } from '../../../sim/internal.ts';
-import type { Traffic } from '../../../sim/world/traffic.ts';
+import type { Traffic } from '../../../sim/world/metrics/traffic.ts';
 import { dashboardOf, type DashboardData } from '../../dashboard/dashboard-data.ts';
 import { counterSeries } from '../../dashboard/resource-series.ts';
 import { NodeMetrics } from '../../summary/node-metrics.ts';

@@ -14,7 +14,7 @@ import type { Verdict } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { checkConvergence, StrongConvergence, type Elements, type ReplicaState } from './convergence.ts';
 import { showsNothing } from '../../world/event-loop.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import { watchInputs } from '../core/constant-inputs.ts';
 import {
   Contacts,

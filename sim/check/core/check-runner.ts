@@ -6,10 +6,15 @@ import type { Warning } from '../../base/diagnostics/warning.ts';
 import type { History } from '../../history/history.ts';
 import { measureRun, type RunMeasurements } from './run-measurements.ts';
 import { unsentRequests, type UnsentRequests } from './unsent-requests.ts';
-import { waitingAt } from '../../world/load-backlog.ts';
-import type { NodeRef } from '../../world/actor.ts';
-import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
-import type { Node } from '../../world/node.ts';
+import { waitingAt } from '../../world/clients/load-backlog.ts';
+import type { NodeRef } from '../../world/actors/actor.ts';
+import type {
+  CallObserver,
+  MessageObserver,
+  ResultObserver,
+  SideCallObserver,
+} from '../../world/calls/call-observer.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import { observedUnixMs } from '../../world/host/simulated-host.ts';
 import type { World } from '../../world/world.ts';
 import type { Observer } from '../../world/observer.ts';

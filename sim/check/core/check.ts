@@ -1,13 +1,18 @@
 /** The interface of a check: it observes a run and returns a verdict at the end. */
-import type { DiskView } from '../../world/disk.ts';
+import type { DiskView } from '../../world/disk/disk.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { UnsentRequests } from './unsent-requests.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
-import type { NodeRef } from '../../world/actor.ts';
-import type { CallObserver, MessageObserver, ResultObserver, SideCallObserver } from '../../world/call-observer.ts';
-import type { Lifecycle } from '../../world/node.ts';
+import type { NodeRef } from '../../world/actors/actor.ts';
+import type {
+  CallObserver,
+  MessageObserver,
+  ResultObserver,
+  SideCallObserver,
+} from '../../world/calls/call-observer.ts';
+import type { Lifecycle } from '../../world/nodes/node.ts';
 import type { Forecasts } from './forecasts.ts';
 import type { RunMeasurements } from './run-measurements.ts';
 import type { Verdict, Witness } from './verdict.ts';

@@ -7,8 +7,8 @@
 import { isObject } from '../../base/objects.ts';
 import { truncate } from '../../base/text.ts';
 import type { ConstantCheck } from '../../base/diagnostics/vacuity.ts';
-import type { NodeRef } from '../../world/actor.ts';
-import type { Node } from '../../world/node.ts';
+import type { NodeRef } from '../../world/actors/actor.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { Observer } from '../../world/observer.ts';
 import type { World } from '../../world/world.ts';
 import type { RunView } from './check.ts';

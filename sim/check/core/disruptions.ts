@@ -1,7 +1,7 @@
 /** An event that can undo what a node has acknowledged: a crash or a loss of leadership. */
 import { phaseRank, type PhaseRank } from '../../base/phases.ts';
 import type { Micros } from '../../base/time.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { World } from '../../world/world.ts';
 import type { CrashLoss, Observer } from '../../world/observer.ts';
 

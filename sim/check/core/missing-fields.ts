@@ -7,7 +7,7 @@
 import { hint } from '../../base/nearest.ts';
 import { isObject } from '../../base/objects.ts';
 import { asyncTraitsOf, showsNothing } from '../../world/event-loop.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { World } from '../../world/world.ts';
 import type { RunView } from './check.ts';
 import { watchedPredicates } from './constant-inputs.ts';

@@ -1,8 +1,8 @@
 /** The measurements at the end of a run that its checks and its result share. */
 import type { Operation } from '../../history/operation.ts';
 import type { MetricsJson } from '../../metrics/metrics.ts';
-import { waitingAt } from '../../world/load-backlog.ts';
-import { measureNodeMetrics } from '../../world/node-metrics.ts';
+import { waitingAt } from '../../world/clients/load-backlog.ts';
+import { measureNodeMetrics } from '../../world/metrics/node-metrics.ts';
 import type { World } from '../../world/world.ts';
 import { unsentRequests, type UnsentRequests } from './unsent-requests.ts';
 

@@ -7,7 +7,7 @@ import { ConfigError } from '../../base/errors.ts';
 import { hint } from '../../base/nearest.ts';
 import type { Micros } from '../../base/time.ts';
 import type { ViolationIdentity } from '../../base/violation-identity.ts';
-import type { NodeRef } from '../../world/actor.ts';
+import type { NodeRef } from '../../world/actors/actor.ts';
 import { titleAndId } from '../core/built-in-ids.ts';
 import type { Check, CheckRun, NodeView, RunView } from '../core/check.ts';
 import { nodesOfRoles } from '../core/roles.ts';

@@ -1,7 +1,7 @@
 /** The facts about a scenario's load and releases from which a run decides whether it has reached a steady state. */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { parseDuration, type Duration, type Micros } from '../../base/time.ts';
-import type { NodeRef } from '../../world/actor.ts';
+import type { NodeRef } from '../../world/actors/actor.ts';
 
 /** A release that must finish before the load ends. */
 export interface ExpectedRollout {

@@ -2,7 +2,7 @@
 import { ConfigError } from '../../base/errors.ts';
 import { rejectUnknownFields } from '../../base/known-fields.ts';
 import { durationText, parseDuration, parsePeriod, type Micros } from '../../base/time.ts';
-import type { StepVerb } from '../../world/steps.ts';
+import type { StepVerb } from '../../world/recording/steps.ts';
 import type { FaultStep, StepActions } from '../kinds/step.ts';
 
 /** The words for each verb: in the past tense, and before the name of the peer if the verb has one. */

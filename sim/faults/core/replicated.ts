@@ -1,5 +1,5 @@
 /** How faults find the current primary of a replicated service. */
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 
 /** The machines of a service, of which one is the primary at any time. */
 export interface Replicated {

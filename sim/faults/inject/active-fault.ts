@@ -5,7 +5,7 @@ import { NEVER, type Micros } from '../../base/time.ts';
 import { KeyedRandom } from '../../random/keyed-random.ts';
 import { RandomStream } from '../../random/stream.ts';
 import type { Effect } from '../../world/effect.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
 import { faultText } from '../core/fault-text.ts';

@@ -1,6 +1,6 @@
 /** Injects clock faults. */
-import type { Node } from '../../world/node.ts';
-import type { ClockFace } from '../../world/node-clock.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { ClockFace } from '../../world/nodes/node-clock.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 

@@ -1,6 +1,6 @@
 /** Injects disk faults. */
-import type { Disk } from '../../world/disk.ts';
-import type { Node } from '../../world/node.ts';
+import type { Disk } from '../../world/disk/disk.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { Factors } from './outages.ts';

@@ -1,6 +1,6 @@
 /** A node can have a grace period of its own, which replaces the default one of faults. */
 import type { Micros } from '../../base/time.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
 import { USUAL_GRACE } from '../schemas/process.ts';

@@ -8,9 +8,9 @@
 import { assert } from '../../base/assert.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Control } from '../../world/event-kind.ts';
-import { messageKey } from '../../world/link-fate.ts';
-import type { MessageShare } from '../../world/link.ts';
-import type { Node } from '../../world/node.ts';
+import { messageKey } from '../../world/network/link-fate.ts';
+import type { MessageShare } from '../../world/network/link.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
 import { targetsOf } from '../core/targets.ts';

@@ -1,6 +1,6 @@
 /** Injects load faults. */
-import type { Brownout, Node } from '../../world/node.ts';
-import type { Cpu } from '../../world/cpu.ts';
+import type { Brownout, Node } from '../../world/nodes/node.ts';
+import type { Cpu } from '../../world/nodes/cpu.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 import { slowCpu } from './node.ts';

@@ -2,11 +2,11 @@
 import { valueAt } from '../../base/collections.ts';
 import { compile } from '../../random/sampler.ts';
 import type { RandomStream } from '../../random/stream.ts';
-import { breakConnections } from '../../world/broken-connection.ts';
-import { messageKey } from '../../world/link-fate.ts';
-import type { Condition, Disturbance } from '../../world/link.ts';
-import type { Node } from '../../world/node.ts';
-import { closeSockets, resetSockets } from '../../world/process.ts';
+import { breakConnections } from '../../world/connections/broken-connection.ts';
+import { messageKey } from '../../world/network/link-fate.ts';
+import type { Condition, Disturbance } from '../../world/network/link.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import { closeSockets, resetSockets } from '../../world/nodes/process.ts';
 import type { FaultOf } from '../core/fault.ts';
 import { acrossGroups, acrossPairs, between, clogged } from '../core/reach.ts';
 import type { ActiveFault } from './active-fault.ts';

@@ -1,9 +1,9 @@
 /** Injects a noisy neighbour, which takes CPU and disk from all nodes on a host in simultaneous bursts. */
 import { compile } from '../../random/sampler.ts';
-import type { Cpu } from '../../world/cpu.ts';
-import type { Disk } from '../../world/disk.ts';
+import type { Cpu } from '../../world/nodes/cpu.ts';
+import type { Disk } from '../../world/disk/disk.ts';
 import type { Effect } from '../../world/effect.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { Factors } from './outages.ts';

@@ -3,9 +3,9 @@
  * when the last one releases it. A crash without a restart leaves the node down until a `restart` fault.
  */
 import { credit, type Effect } from '../../world/effect.ts';
-import { crash, destroy, pause, restart, resume, wipe, type CrashSign } from '../../world/lifecycle.ts';
-import type { Node } from '../../world/node.ts';
-import { restartProcess } from '../../world/process.ts';
+import { crash, destroy, pause, restart, resume, wipe, type CrashSign } from '../../world/nodes/lifecycle.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import { restartProcess } from '../../world/nodes/process.ts';
 import type { World } from '../../world/world.ts';
 
 export class Outages {

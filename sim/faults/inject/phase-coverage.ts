@@ -3,7 +3,7 @@
  * it has covered with those that exist.
  */
 import { valueAt } from '../../base/collections.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
 import { targetsOf } from '../core/targets.ts';

@@ -1,7 +1,7 @@
 /** Switches on the fault points of actors. */
 import { ConfigError } from '../../base/errors.ts';
-import { declaredPointsText } from '../../world/fault-points.ts';
-import type { Node } from '../../world/node.ts';
+import { declaredPointsText } from '../../world/nodes/fault-points.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 

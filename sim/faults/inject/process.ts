@@ -1,7 +1,7 @@
 /** Injects faults that stop a process and leave its machine running, and failovers. */
 import type { Micros } from '../../base/time.ts';
-import type { Node } from '../../world/node.ts';
-import { signal } from '../../world/process.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import { signal } from '../../world/nodes/process.ts';
 import { replicatedOf, type Replicated } from '../core/replicated.ts';
 import type { ProcessFault } from '../kinds/process.ts';
 import { USUAL_GRACE } from '../schemas/process.ts';

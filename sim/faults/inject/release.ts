@@ -1,8 +1,8 @@
 /** Injects a bad version into nodes, and removes its effects when they switch to another version. */
 import { oneOf } from '../../base/one-of.ts';
-import type { Cpu } from '../../world/cpu.ts';
-import type { Node } from '../../world/node.ts';
-import type { ErrorInjection } from '../../world/release.ts';
+import type { Cpu } from '../../world/nodes/cpu.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { ErrorInjection } from '../../world/nodes/release.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { Factors, Outages } from './outages.ts';

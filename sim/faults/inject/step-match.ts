@@ -1,6 +1,6 @@
 /** Matches the steps of a run against the `after` or `until` of a fault. */
 import { matchesWildcards } from '../../base/text.ts';
-import type { Action, NodeStep } from '../../world/steps.ts';
+import type { Action, NodeStep } from '../../world/recording/steps.ts';
 import { NODE, PEER, verbOf } from '../core/fault-step.ts';
 import type { Fault } from '../core/fault.ts';
 import type { FaultStep } from '../kinds/step.ts';

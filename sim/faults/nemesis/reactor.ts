@@ -6,8 +6,8 @@
  */
 import type { Micros } from '../../base/time.ts';
 import { RandomStream } from '../../random/stream.ts';
-import type { Node } from '../../world/node.ts';
-import type { NodeStep } from '../../world/steps.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { NodeStep } from '../../world/recording/steps.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
 import { targetsOf } from '../core/targets.ts';

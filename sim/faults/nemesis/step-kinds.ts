@@ -2,7 +2,7 @@
 import type { Micros } from '../../base/time.ts';
 import { mix } from '../../random/mix.ts';
 import type { RandomStream } from '../../random/stream.ts';
-import type { NodeStep, StepVerb } from '../../world/steps.ts';
+import type { NodeStep, StepVerb } from '../../world/recording/steps.ts';
 
 export interface StepKind {
   /** The number of its steps so far. */

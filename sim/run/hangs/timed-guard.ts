@@ -7,7 +7,7 @@
 import { SimulationError } from '../../base/errors.ts';
 import { durationText, instantText, ms } from '../../base/time.ts';
 import type { Slices } from '../../kernel/engine.ts';
-import { currentEventText } from '../../world/event-text.ts';
+import { currentEventText } from '../../world/recording/event-text.ts';
 import { withRealHost } from '../../world/host/calls.ts';
 import { stackHere } from '../../world/host/simulated-host.ts';
 import type { World } from '../../world/world.ts';

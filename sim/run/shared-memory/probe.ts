@@ -8,7 +8,7 @@ import type { MemoryProbe } from '../../world/guards/guards.ts';
 import { contentsOf } from '../../world/guards/object-contents.ts';
 import { isInstance } from '../../base/values/kinds.ts';
 import { replacedFunction, withRealHost } from '../../world/host/calls.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { World } from '../../world/world.ts';
 import { Closures } from './closures.ts';
 import { OuterMemory } from './outer-memory.ts';

@@ -1,7 +1,7 @@
 /** Gives each boot of a node its own version of the outer memory, by exchanging the contents whenever another boot runs. */
 import { valueAt } from '../../base/collections.ts';
 import type { Contents } from '../../world/guards/object-contents.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { Cell } from './outer-memory.ts';
 
 export interface Boot {

@@ -5,7 +5,7 @@ import { hint } from '../../base/nearest.ts';
 import { isRecord } from '../../base/objects.ts';
 import { oneLine } from '../../base/text.ts';
 import type { AcceptedWarning } from '../../base/diagnostics/warning.ts';
-import { EXPERIMENT_CHECKS } from '../../world/experiment.ts';
+import { EXPERIMENT_CHECKS } from '../../world/clients/experiment.ts';
 import { parseFaultPattern } from './fault-pattern.ts';
 
 /** Identifies a finding in a way that does not depend on the seed, on shrinking or on source lines. */

@@ -1,5 +1,5 @@
 /** Matches the suspects of experiments with known findings, and derives the entries that accept them. */
-import { EXPERIMENT_CHECKS, type Suspect } from '../../world/experiment.ts';
+import { EXPERIMENT_CHECKS, type Suspect } from '../../world/clients/experiment.ts';
 import { isAbout, violationName, type FindingIdentity } from './known-finding.ts';
 
 const namesCause = (entry: FindingIdentity, { oracle, cause, formerCause = cause }: Suspect): boolean =>

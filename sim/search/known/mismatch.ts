@@ -2,7 +2,7 @@
 import { hint, nearest } from '../../base/nearest.ts';
 import { oneLine } from '../../base/text.ts';
 import { isAssertionName } from '../../check/core/assertions.ts';
-import { EXPERIMENT_CHECKS } from '../../world/experiment.ts';
+import { EXPERIMENT_CHECKS } from '../../world/clients/experiment.ts';
 import type { Coverage } from '../coverage/coverage.ts';
 import { ENDS_WITHOUT_ERROR } from '../trials/trial.ts';
 import { violationName, type FindingIdentity, type KnownSummary } from './known-finding.ts';

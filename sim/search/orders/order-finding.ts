@@ -4,7 +4,7 @@ import { isCheckNamed } from '../../check/core/check-id.ts';
 import type { Repro } from '../../run/repro.ts';
 import { reproOf } from '../../run/repro.ts';
 import type { Scenario } from '../../run/scenario.ts';
-import { replayOrder, type Alternative, type ChosenOrder, type Director } from '../../world/director.ts';
+import { replayOrder, type Alternative, type ChosenOrder, type Director } from '../../world/directed/director.ts';
 import { ddmin } from '../shrinking/ddmin.ts';
 import { answerOf, type OracleOptions } from '../trials/oracle.ts';
 import { classifyViolation, violationKind } from '../trials/violation-kind.ts';

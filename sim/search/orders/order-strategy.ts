@@ -1,5 +1,5 @@
 /** The interface of strategies that choose the event order in each run of an exploration. */
-import type { Alternative, OrderRules, Position } from '../../world/director.ts';
+import type { Alternative, OrderRules, Position } from '../../world/directed/director.ts';
 
 /** Makes the decisions of one run, like `Director.choose`. */
 export type Chooser = (alternatives: readonly Alternative[], position: Position) => number;

@@ -18,7 +18,7 @@ import { valueAt } from '../../base/collections.ts';
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { RandomStream } from '../../random/stream.ts';
-import type { Alternative, OrderRules, Position } from '../../world/director.ts';
+import type { Alternative, OrderRules, Position } from '../../world/directed/director.ts';
 import type { Chooser, Strategy } from './order-strategy.ts';
 
 /** The options of `pct`. */

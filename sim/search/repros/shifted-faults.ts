@@ -15,7 +15,7 @@ import { logUniform, type Setting } from '../../faults/nemesis/targeted-arena.ts
 import { fitted } from '../../faults/nemesis/timing-bounds.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import type { Pilot } from '../../run/pilot.ts';
-import type { NodeStep } from '../../world/steps.ts';
+import type { NodeStep } from '../../world/recording/steps.ts';
 import { endOf, mayBeTargeted } from '../shrinking/anchors.ts';
 import { NodeExchange } from './node-exchange.ts';
 

@@ -3,7 +3,7 @@
  * from the order in which it was filled. They are therefore the same with any number of workers, after a resume, and for
  * the joined logs of shards.
  */
-import type { ExperimentReport, ExperimentTask, Suspect } from '../../world/experiment.ts';
+import type { ExperimentReport, ExperimentTask, Suspect } from '../../world/clients/experiment.ts';
 import type { FindingIdentity } from '../known/known-finding.ts';
 import { accepts } from '../known/known-suspects.ts';
 import type { Finding } from './summary.ts';

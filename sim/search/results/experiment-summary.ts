@@ -1,7 +1,7 @@
 /** Derives the findings of a search's experiments, their warnings and their gaps from the log. */
 import { isGapOfPrograms } from '../../base/diagnostics/of-programs.ts';
 import { canonicalJson } from '../../base/values/json.ts';
-import { EXPERIMENT_CHECKS, harmlessSubject, type ExperimentReport } from '../../world/experiment.ts';
+import { EXPERIMENT_CHECKS, harmlessSubject, type ExperimentReport } from '../../world/clients/experiment.ts';
 import type { FindingIdentity } from '../known/known-finding.ts';
 import { accepts, entriesFor, newDataOf } from '../known/known-suspects.ts';
 import {

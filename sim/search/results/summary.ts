@@ -5,7 +5,7 @@ import type { ViolationIdentity } from '../../base/violation-identity.ts';
 import type { Outage } from '../../check/core/verdict.ts';
 import type { Aftermath } from '../../run/aftermath.ts';
 import type { Repro } from '../../run/repro.ts';
-import type { Oracle, Suspect, UntestedSubject } from '../../world/experiment.ts';
+import type { Oracle, Suspect, UntestedSubject } from '../../world/clients/experiment.ts';
 import {
   finalCoverage,
   mergeCoverage,

@@ -7,8 +7,8 @@ import { matcherOf, renamedTargets } from '../../faults/inject/step-match.ts';
 import type { FaultStep } from '../../faults/kinds/step.ts';
 import { pilotRun } from '../../run/pilot.ts';
 import type { Scenario } from '../../run/scenario.ts';
-import type { Node } from '../../world/node.ts';
-import type { NodeStep } from '../../world/steps.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { NodeStep } from '../../world/recording/steps.ts';
 import { StepNames, type Anchor } from './step-names.ts';
 import { optionsOf, type Trial } from '../trials/trial.ts';
 

@@ -14,7 +14,7 @@ import { smallestAccepted } from './bisect.ts';
 import { ddmin } from './ddmin.ts';
 import type { ShrinkState } from './shrink-state.ts';
 import type { Trial } from '../trials/trial.ts';
-import { carrying } from '../../world/request-sequence.ts';
+import { carrying } from '../../world/clients/request-sequence.ts';
 
 const TRIES = 5;
 

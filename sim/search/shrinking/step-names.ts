@@ -1,5 +1,5 @@
 /** Chooses the action by which a step is named in the `after` or `until` of a fault. */
-import type { Action, NodeStep, StepVerb } from '../../world/steps.ts';
+import type { Action, NodeStep, StepVerb } from '../../world/recording/steps.ts';
 
 /** A step, and the action by which it is named. */
 export interface Anchor {

@@ -13,7 +13,7 @@ import { RandomStream } from '../../random/stream.ts';
 import { messageKind, noteBroadcasts, type Broadcast } from './pace.ts';
 import { targetsFor, type Sending, type Stage, type Watcher } from './slow-mix.ts';
 import { mix } from '../../random/mix.ts';
-import { type Node } from '../../world/node.ts';
+import { type Node } from '../../world/nodes/node.ts';
 
 /** The list that a message joins, if any. */
 type Fate = OpenList | undefined;

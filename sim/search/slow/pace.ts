@@ -5,8 +5,8 @@ import { uncounted } from '../../run/counting-runs.ts';
 import { pilotRun, type Pilot } from '../../run/pilot.ts';
 import type { RunOptions } from '../../run/run-options.ts';
 import type { Scenario } from '../../run/scenario.ts';
-import type { Node } from '../../world/node.ts';
-import type { NodeStep, StepWatcher } from '../../world/steps.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { NodeStep, StepWatcher } from '../../world/recording/steps.ts';
 import type { World } from '../../world/world.ts';
 
 /** A broadcast is the messages of one name that a node sends, in one step, to several nodes of one role. */

@@ -13,8 +13,8 @@ import { weightedIndex } from '../../faults/nemesis/step-kinds.ts';
 import type { Setting } from '../../faults/nemesis/targeted-arena.ts';
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import type { RandomStream } from '../../random/stream.ts';
-import type { Node } from '../../world/node.ts';
-import type { NodeStep } from '../../world/steps.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { NodeStep } from '../../world/recording/steps.ts';
 import type { World } from '../../world/world.ts';
 import type { Pace } from './pace.ts';
 

@@ -12,7 +12,7 @@ import type { Fault } from '../../faults/core/fault.ts';
 import type { FaultFamily } from '../../faults/core/family.ts';
 import { allowsKinds, type NemesisLimits, type ResolvedLimits } from '../../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 import type { CallFailure } from '../coverage/call-coverage.ts';
 import type { Occurrence } from './observed-calls.ts';
 

@@ -2,8 +2,8 @@
 import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
-import type { Node } from '../../world/node.ts';
-import type { Action } from '../../world/steps.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { Action } from '../../world/recording/steps.ts';
 import type { Moment } from './call-moves.ts';
 import { serviceOf } from './observed-calls.ts';
 

@@ -1,5 +1,5 @@
 /** Gives each schedule a few of the request sequences that an exploration has found. */
-import { carrying, type RequestSequence } from '../../world/request-sequence.ts';
+import { carrying, type RequestSequence } from '../../world/clients/request-sequence.ts';
 
 /** Every schedule has one of this many first writes, which are the most central. */
 const CENTRAL = 3;

@@ -4,7 +4,7 @@ import type { Fault } from '../../faults/core/fault.ts';
 import { pilotRun, type Pilot } from '../../run/pilot.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import type { LiveFaults } from '../../faults/inject/live-faults.ts';
-import type { NodeStep, StepCall } from '../../world/steps.ts';
+import type { NodeStep, StepCall } from '../../world/recording/steps.ts';
 import type { World } from '../../world/world.ts';
 import type { Occurrence } from './observed-calls.ts';
 import type { Trial } from '../trials/trial.ts';

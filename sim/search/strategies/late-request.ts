@@ -11,7 +11,7 @@ import { schedule, type FaultSchedule } from '../../faults/core/schedule.ts';
 import type { LiveFaults } from '../../faults/inject/live-faults.ts';
 import { pilotRun, type Pilot } from '../../run/pilot.ts';
 import type { Scenario } from '../../run/scenario.ts';
-import type { NodeStep, StepCall } from '../../world/steps.ts';
+import type { NodeStep, StepCall } from '../../world/recording/steps.ts';
 import type { Occurrence } from './observed-calls.ts';
 import type { Trial } from '../trials/trial.ts';
 

@@ -4,7 +4,7 @@ import { trafficSpike } from '../../faults/constructors/index.ts';
 import type { FaultOf } from '../../faults/core/fault.ts';
 import { allowsKinds } from '../../faults/nemesis/limits.ts';
 import type { Setting } from '../../faults/nemesis/targeted-arena.ts';
-import type { NodeStep } from '../../world/steps.ts';
+import type { NodeStep } from '../../world/recording/steps.ts';
 
 /** The time for which responses are held, so that requests queue. It is shorter than most timeouts. */
 export const FILL_TIME: Micros = 600_000;

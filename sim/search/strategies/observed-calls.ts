@@ -5,8 +5,8 @@ import type { NemesisNode, NemesisTopology } from '../../faults/nemesis/topology
 import { pilotRun } from '../../run/pilot.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import { SERVICE_NAME } from '../../trace/service-requests.ts';
-import type { Node } from '../../world/node.ts';
-import type { Action, NodeStep, StepCall } from '../../world/steps.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { Action, NodeStep, StepCall } from '../../world/recording/steps.ts';
 import { callKey, type CallCoverage } from '../coverage/call-coverage.ts';
 import { componentOf } from '../trials/signature.ts';
 import type { Trial } from '../trials/trial.ts';

@@ -22,7 +22,7 @@ import { addAdmitted, admitted, changingSkew, standingSkew } from '../../faults/
 import type { NemesisNode } from '../../faults/nemesis/topology.ts';
 import { RandomStream } from '../../random/stream.ts';
 import type { Pilot } from '../../run/pilot.ts';
-import type { NodeStep } from '../../world/steps.ts';
+import type { NodeStep } from '../../world/recording/steps.ts';
 import type { World } from '../../world/world.ts';
 import type { SlowMix } from '../slow/slow-mix.ts';
 import { beginSlowWorld, listsMessages } from '../slow/slow-world.ts';

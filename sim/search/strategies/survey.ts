@@ -10,7 +10,7 @@ import { uncounted } from '../../run/counting-runs.ts';
 import { pilotRun } from '../../run/pilot.ts';
 import type { Scenario } from '../../run/scenario.ts';
 import type { NemesisOf } from '../../run/topology-of.ts';
-import type { Node } from '../../world/node.ts';
+import type { Node } from '../../world/nodes/node.ts';
 
 const SURVEYED_STEPS = 20_000;
 /** Some code reads the clock only in a takeover or a recovery, so one schedule of each of these profiles follows a run without faults. */

@@ -1,6 +1,6 @@
 /** Recognises the moments at which a program has made one durable write for a request, and starts another. */
-import type { Node } from '../../world/node.ts';
-import type { Action } from '../../world/steps.ts';
+import type { Node } from '../../world/nodes/node.ts';
+import type { Action } from '../../world/recording/steps.ts';
 
 export class WriteGaps {
   /** The last durable write of each program since it received a request. */

@@ -10,7 +10,7 @@ import { LastingStateError, watchLastingState } from '../../run/lasting-state.ts
 import { run } from '../../run/run.ts';
 import type { RunOptions } from '../../run/run-options.ts';
 import type { Scenario } from '../../run/scenario.ts';
-import type { OperationLimits } from '../../world/operation-limits.ts';
+import type { OperationLimits } from '../../world/clients/operation-limits.ts';
 import { brokenCheck, ENDS_WITHOUT_ERROR } from '../../run/aborted-run.ts';
 
 export { ENDS_WITHOUT_ERROR };

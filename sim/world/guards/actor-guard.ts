@@ -4,12 +4,12 @@ import { sourceLine } from '../../base/source-line.ts';
 import type { Instances } from '../../base/values/copier.ts';
 import { builtInTypeOf, classNameOf, extendsContainer } from '../../base/values/kinds.ts';
 import { partsOf, placeText } from '../../base/values/paths.ts';
-import { CallError } from '../call-error.ts';
+import { CallError } from '../calls/call-error.ts';
 import { asyncTraitsOf } from '../event-loop.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
 import { ForgottenWaits } from './forgotten-waits.ts';
-import type { Node } from '../node.ts';
-import type { Op } from '../op.ts';
+import type { Node } from '../nodes/node.ts';
+import type { Op } from '../flows/op.ts';
 import type { World } from '../world.ts';
 
 export const functionText = (place: string): string =>

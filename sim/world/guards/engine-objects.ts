@@ -4,12 +4,12 @@ import { isObject } from '../../base/objects.ts';
 import type { CopyRules } from '../../base/values/copier.ts';
 import { Snapshots } from '../../base/values/snapshots.ts';
 import { RandomStream } from '../../random/stream.ts';
-import type { NodeRef } from '../actor.ts';
-import { CallError } from '../call-error.ts';
-import { NodeClock } from '../node-clock.ts';
-import type { Node } from '../node.ts';
-import { Op } from '../op.ts';
-import { untracked } from '../write-tracker.ts';
+import type { NodeRef } from '../actors/actor.ts';
+import { CallError } from '../calls/call-error.ts';
+import { NodeClock } from '../nodes/node-clock.ts';
+import type { Node } from '../nodes/node.ts';
+import { Op } from '../flows/op.ts';
+import { untracked } from '../recording/write-tracker.ts';
 
 type Nodes = readonly { readonly ref: NodeRef }[];
 

@@ -2,8 +2,8 @@
  * Finds operations that were created but never started, as in `ctx.disk.fsync()` without `yield*`. A flow may create an
  * operation and wait for it later, so the decision is made at the end of the run.
  */
-import type { FlowRun } from '../flow.ts';
-import type { Op } from '../op.ts';
+import type { FlowRun } from '../flows/flow.ts';
+import type { Op } from '../flows/op.ts';
 
 interface Created {
   readonly op: Op<unknown>;

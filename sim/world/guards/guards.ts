@@ -2,13 +2,13 @@
 import { diagnostic, type Diagnostic, type GapCode } from '../../base/diagnostics/diagnostic.ts';
 import { exceptionFor } from '../../base/diagnostics/exceptions.ts';
 import { sourceLines } from '../../base/source-line.ts';
-import { MODEL, type Actor } from '../actor.ts';
+import { MODEL, type Actor } from '../actors/actor.ts';
 import { ActorGuard } from './actor-guard.ts';
 import { actorWarning, mergeActorWarnings, type ActorWarning } from './actor-warning.ts';
 import { asyncTraitsOf, type AsyncObserver } from '../event-loop.ts';
 import { interceptHost } from '../host/calls.ts';
 import { rejectMistakes } from './mistakes.ts';
-import type { Node } from '../node.ts';
+import type { Node } from '../nodes/node.ts';
 import { EngineCopyRules } from './engine-objects.ts';
 import { SharedState } from './shared-state.ts';
 import { SimulatedHost } from '../host/simulated-host.ts';

@@ -11,7 +11,7 @@ import { copyBuiltIn } from '../../base/values/built-in.ts';
 import { isObject } from '../../base/objects.ts';
 import { actorWarning, type ActorWarning } from './actor-warning.ts';
 import { isEngineObject } from './engine-objects.ts';
-import type { Node } from '../node.ts';
+import type { Node } from '../nodes/node.ts';
 import { blankLike, contentsOf, hasContents, setContents, type Contents } from './object-contents.ts';
 import { isInstance } from '../../base/values/kinds.ts';
 import { isNodeRef } from './engine-objects.ts';

@@ -2,7 +2,7 @@
 import { canonicalJson } from '../../base/values/json.ts';
 import { isObject } from '../../base/objects.ts';
 import type { Owner, Replacement } from './functions.ts';
-import type { PrintedLine } from '../output.ts';
+import type { PrintedLine } from '../recording/output.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import type { Snapshots } from '../../base/values/snapshots.ts';
 import { snapshotsOf } from '../guards/engine-objects.ts';

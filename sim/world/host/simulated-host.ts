@@ -9,7 +9,7 @@ import { RandomStream } from '../../random/stream.ts';
 import { actorWarning, type ActorWarning } from '../guards/actor-warning.ts';
 import { DroppedCallbacks } from '../guards/dropped-callbacks.ts';
 import type { HostTimer } from './timer.ts';
-import type { Node } from '../node.ts';
+import type { Node } from '../nodes/node.ts';
 import type { World } from '../world.ts';
 import { DEFAULT_LOCALE, UTC, type Place } from '../../base/local-functions.ts';
 

@@ -5,9 +5,9 @@
  */
 import { placeOf, sourceFrames, type Frame } from '../../base/source-line.ts';
 import type { Micros } from '../../base/time.ts';
-import { SleepOp } from '../call.ts';
+import { SleepOp } from '../calls/call.ts';
 import { CheckTimers, type Wait } from './check-timers.ts';
-import type { Node } from '../node.ts';
+import type { Node } from '../nodes/node.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import { HANDLE } from '../../base/values/kinds.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { defineActor, ms, reject, s } from '../../../sim/index.ts';
 import type { Context, NodeRef } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   client,

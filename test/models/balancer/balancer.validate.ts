@@ -1,7 +1,7 @@
 /** Validates load balancer components against published sequences, balls-into-bins results and detection times. */
 import { describe, expect, test } from '@jest/globals';
 import { RandomStream, ms, s } from '../../../sim/index.ts';
-import { crash } from '../../../sim/world/lifecycle.ts';
+import { crash } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   loadBalancer,

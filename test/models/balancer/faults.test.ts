@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { constant, exponential, fixedBackoff, ms, s } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
-import { crash, pause, restart, resume } from '../../../sim/world/lifecycle.ts';
+import { crash, pause, restart, resume } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   bursts,

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, defineActor, ms, s, type Context, type Flow } from '../../../sim/index.ts';
 import { loadBalancer, roundRobin, type LoadBalancerOptions } from '../../../models/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 

@@ -2,10 +2,10 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { ConfigError, constant, ms, s, type NodeRef } from '../../../sim/index.ts';
-import type { Context } from '../../../sim/world/context.ts';
-import type { Flow } from '../../../sim/world/actor.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
-import type { Condition } from '../../../sim/world/link.ts';
+import type { Context } from '../../../sim/world/actors/context.ts';
+import type { Flow } from '../../../sim/world/actors/actor.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
+import type { Condition } from '../../../sim/world/network/link.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   cache,

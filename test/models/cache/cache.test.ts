@@ -1,7 +1,7 @@
 /** Tests the read-through cache: reads, writes, races and refresh policies. */
 import { describe, expect, test } from '@jest/globals';
 import { RandomStream, constant, ms, s } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   cache,
@@ -14,8 +14,8 @@ import {
   xFetch,
 } from '../../../models/index.ts';
 import type { CacheOptions, CacheProtocol, CacheState, KeyOrder, RefreshPolicy } from '../../../models/index.ts';
-import type { Context } from '../../../sim/world/context.ts';
-import type { Flow, NodeRef } from '../../../sim/world/actor.ts';
+import type { Context } from '../../../sim/world/actors/context.ts';
+import type { Flow, NodeRef } from '../../../sim/world/actors/actor.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 
 /** Builds a cache that is 1 ms from both the store and the node that runs `body`. */

@@ -2,9 +2,9 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { constant, linearizable, ms, register, s, us, type NodeRef } from '../../../sim/index.ts';
-import type { Context } from '../../../sim/world/context.ts';
-import type { Flow } from '../../../sim/world/actor.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import type { Context } from '../../../sim/world/actors/context.ts';
+import type { Flow } from '../../../sim/world/actors/actor.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import { client, kvOperations, kvStore, lru, openLoop, writeBehind } from '../../../models/index.ts';
 import type {

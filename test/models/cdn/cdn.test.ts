@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { constant, hours, ms, s, type Context, type Flow } from '../../../sim/index.ts';
 import { cdnProducts } from '../../../models/index.ts';
 import { played as playedCase } from './cache-case.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { drive } from '../../support/bare-world.ts';
 import { cdnWorld, told, type CdnWorld, type Edge } from './cdn-world.ts';
 

@@ -12,7 +12,7 @@ import {
   s,
   type NodeRef,
 } from '../../../sim/index.ts';
-import { crash, pause, restart, resume } from '../../../sim/world/lifecycle.ts';
+import { crash, pause, restart, resume } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   client,

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { KeyedRandom, NEVER, constant, exponential, ms, s } from '../../../sim/index.ts';
 import type { RandomSource } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   bursts,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, ms, s } from '../../../sim/index.ts';
-import type { CallError } from '../../../sim/world/call-error.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import type { CallError } from '../../../sim/world/calls/call-error.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   autoscaledPool,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, ms, s, type Flow, type NodeRef } from '../../../sim/index.ts';
-import type { CallError } from '../../../sim/world/call-error.ts';
+import type { CallError } from '../../../sim/world/calls/call-error.ts';
 import { World } from '../../../sim/world/world.ts';
 import { serviceGraph, type ServiceGraph, type ServiceProtocol } from '../../../models/index.ts';
 import { drive, runner } from '../../support/bare-world.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, ms, s } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { columnTable, kvStore, versionedServer, type VersionedServerState } from '../../../models/index.ts';
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 

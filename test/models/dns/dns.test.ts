@@ -13,7 +13,7 @@ import {
   type NameServerProtocol,
   type ResolverProtocol,
 } from '../../../models/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 

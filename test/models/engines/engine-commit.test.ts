@@ -1,7 +1,7 @@
 /** The commit policies of an engine store, and its behaviour on fsync failures and write stalls. */
 import { expect, test } from '@jest/globals';
 import { constant, ms, s, us, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import { engineStore, lsm, type EngineStoreOptions, type KvProtocol, type LsmState } from '../../../models/index.ts';
 import { drive, runner } from '../../support/bare-world.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { constant, ms, s, us, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   timeSeries,

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { canonicalJson, fixedBackoff, ms, s, type CallError, type NodeRef } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
 import {
   commandServer,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { constant, ms, s, type CallError } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import type { Appended, EventStoreState, ExpectedVersion } from '../../../models/index.ts';
 import { drive } from '../../support/bare-world.ts';
 import { codeOr, events, linesOf, storeBench, type Asking } from './store-bench.ts';

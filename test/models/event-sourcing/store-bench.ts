@@ -1,6 +1,6 @@
 /** An event store in a manually driven world, with flows that send it requests. */
 import { CallError, constant, us, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
-import type { Op } from '../../../sim/world/op.ts';
+import type { Op } from '../../../sim/world/flows/op.ts';
 import { World } from '../../../sim/world/world.ts';
 import { eventStore, type EventStoreOptions, type EventStoreProtocol } from '../../../models/index.ts';
 import { runner } from '../../support/bare-world.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { NEVER, constant, defineActor, ms, s, uniform } from '../../../sim/index.ts';
 import type { Actor, Check, Flow, NodeRef, Operation } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   atomicIncrement,

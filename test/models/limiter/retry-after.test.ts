@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { NEVER, decorrelatedJitter, fixedBackoff, ms, RandomStream, reject, s } from '../../../sim/index.ts';
 import type { CallError, RetryPolicy } from '../../../sim/index.ts';
-import { retrying } from '../../../sim/world/retry.ts';
+import { retrying } from '../../../sim/world/flows/retry.ts';
 import { respectRetryAfter } from '../../../models/index.ts';
 
 const random = new RandomStream('retry-after', 'test');

@@ -13,7 +13,7 @@ import {
 } from '../../../models/index.ts';
 import { Injector } from '../../../sim/faults/inject/injector.ts';
 import { schedule } from '../../../sim/faults/core/schedule.ts';
-import { crash, pause, restart, resume } from '../../../sim/world/lifecycle.ts';
+import { crash, pause, restart, resume } from '../../../sim/world/nodes/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
 import { drive } from '../../support/bare-world.ts';
 import { cluster, type Cluster } from './small-cluster.ts';

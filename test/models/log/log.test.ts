@@ -33,7 +33,7 @@ import {
   type LogRecord,
 } from '../../../models/index.ts';
 import rebalanceDesigns from '../../../scenarios/rebalance.ts';
-import { crash, pause, restart, resume } from '../../../sim/world/lifecycle.ts';
+import { crash, pause, restart, resume } from '../../../sim/world/nodes/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
 import { drive, newWorld } from '../../support/bare-world.ts';
 import { designOf } from '../../support/design.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { askAllForLeaders, emptyLeaderCache } from '../../../models/log/partition-leaders.ts';
 import { defineActor, s, World } from '../../../sim/internal.ts';
-import { crash } from '../../../sim/world/lifecycle.ts';
+import { crash } from '../../../sim/world/nodes/lifecycle.ts';
 import { drive } from '../../support/bare-world.ts';
 
 /** A broker that believes it is the leader. */

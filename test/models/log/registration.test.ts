@@ -1,7 +1,7 @@
 /** A restarted broker may have lost records that its followers have, so it must never lead in its old epoch again. */
 import { expect, test } from '@jest/globals';
 import { constant, ms } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
 import { drive } from '../../support/bare-world.ts';
 import { cluster } from './small-cluster.ts';

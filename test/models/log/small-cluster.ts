@@ -11,7 +11,7 @@ import {
   type LogControllerOptions,
   type Replica,
 } from '../../../models/index.ts';
-import type { DiskOptions } from '../../../sim/world/disk.ts';
+import type { DiskOptions } from '../../../sim/world/disk/disk.ts';
 import type { World } from '../../../sim/world/world.ts';
 import { newWorld } from '../../support/bare-world.ts';
 

@@ -29,7 +29,7 @@ import { LogTransaction, newInstance } from '../../../models/log/log-transaction
 import { emptyLeaderCache, type LeaderCache } from '../../../models/log/partition-leaders.ts';
 import { isAborted, lastStableOffset, noteTransaction } from '../../../models/log/partition-transactions.ts';
 import { emptyReplica } from '../../../models/log/replica-state.ts';
-import { crash, pause, restart, resume } from '../../../sim/world/lifecycle.ts';
+import { crash, pause, restart, resume } from '../../../sim/world/nodes/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
 import { drive } from '../../support/bare-world.ts';
 import { cluster, type Cluster } from './small-cluster.ts';

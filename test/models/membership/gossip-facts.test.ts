@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { constant, ms, s } from '../../../sim/index.ts';
 import { fixedTimeout, gossipMembership, type GossipProtocol, type GossipState } from '../../../models/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 

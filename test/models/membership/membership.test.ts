@@ -17,7 +17,7 @@ import {
   type Fault,
   type Scenario,
 } from '../../../sim/internal.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import {
   epidemic,
   fixedTimeout,

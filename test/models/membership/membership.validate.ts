@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { compile, exponential, maths, ms, normal, RandomStream, s } from '../../../sim/index.ts';
 import { phiAccrual, type RumourOptions } from '../../../models/index.ts';
 import { suspects } from '../../../models/membership/failure-detector.ts';
-import { crash } from '../../../sim/world/lifecycle.ts';
+import { crash } from '../../../sim/world/nodes/lifecycle.ts';
 import { drive } from '../../support/bare-world.ts';
 import { judge, seedsFor, type Cell } from '../oracle-table.ts';
 import { roundsToAll, rumour, rumourInWorld, swimWorld, type Spread } from './epidemics.ts';

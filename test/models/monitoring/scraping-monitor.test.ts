@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { defineActor, s, type Actor, type NodeRef } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
 import {
   scrapingMonitor,

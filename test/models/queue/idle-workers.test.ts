@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { scenarioOf } from '../../../design/index.ts';
 import { run } from '../../../sim/index.ts';
-import { SignalOp } from '../../../sim/world/call.ts';
+import { SignalOp } from '../../../sim/world/calls/call.ts';
 import { designIn } from '../../design/small-designs.ts';
 
 function wakeUpsOf(ordered, concurrency) {

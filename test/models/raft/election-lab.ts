@@ -10,7 +10,7 @@ import {
   type NodeRef,
 } from '../../../sim/internal.ts';
 import { limitsFrom } from '../../../sim/kernel/limits.ts';
-import { crash } from '../../../sim/world/lifecycle.ts';
+import { crash } from '../../../sim/world/nodes/lifecycle.ts';
 import { raft, type RaftProtocol, type RaftState } from '../../../models/index.ts';
 import { freshState } from '../../../models/raft/raft-state.ts';
 import { raftSettings } from '../../../models/raft/settings.ts';

@@ -17,11 +17,11 @@
  */
 import { limitsFrom } from '../../../sim/kernel/limits.ts';
 import { runUntil } from '../../../sim/kernel/engine.ts';
-import { CallError } from '../../../sim/world/call-error.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { CallError } from '../../../sim/world/calls/call-error.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
-import type { Actor, Flow, NodeRef } from '../../../sim/world/actor.ts';
-import type { Context } from '../../../sim/world/context.ts';
+import type { Actor, Flow, NodeRef } from '../../../sim/world/actors/actor.ts';
+import type { Context } from '../../../sim/world/actors/context.ts';
 import { raft } from '../../../models/raft/raft.ts';
 import { termAt, lastIndex } from '../../../models/raft/raft-log.ts';
 import type { RaftProtocol } from '../../../models/raft/raft-protocol.ts';

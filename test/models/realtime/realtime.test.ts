@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, ms, s, type Flow, type NodeRef } from '../../../sim/index.ts';
 import { connectionDirectory, type ComponentResponse, type KvStoreState } from '../../../models/index.ts';
-import { crash, pause, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, pause, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 import { liveWorld } from './live-world.ts';
 

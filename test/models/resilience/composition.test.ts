@@ -5,7 +5,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, fullJitter, immediateRetry, ms, s, type NodeRef } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   bulkhead,

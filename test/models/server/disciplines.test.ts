@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { constant, exponential, ms, NEVER, s, type Flow } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
-import type { CallError } from '../../../sim/world/call-error.ts';
+import type { CallError } from '../../../sim/world/calls/call-error.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   adaptiveLifo,

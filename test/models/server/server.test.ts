@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, immediateRetry, ms, s, type Flow, type NodeRef } from '../../../sim/index.ts';
-import type { CallError } from '../../../sim/world/call-error.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import type { CallError } from '../../../sim/world/calls/call-error.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   serverNode,
@@ -10,7 +10,7 @@ import {
   type ServiceProtocol,
   type ServiceRequest,
 } from '../../../models/index.ts';
-import type { Context } from '../../../sim/world/context.ts';
+import type { Context } from '../../../sim/world/actors/context.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 
 interface Bench {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { constant, ms, s, us, type Flow, type NodeRef } from '../../../sim/index.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import { client, kvOperations, kvStore, openLoop } from '../../../models/index.ts';
 import type { KvProtocol, KvStoreOptions, KvStoreState } from '../../../models/index.ts';
-import type { Context } from '../../../sim/world/context.ts';
+import type { Context } from '../../../sim/world/actors/context.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 
 type Body = (store: NodeRef<KvProtocol>, ctx: Context<string[]>, log: (line: string) => void) => Flow<unknown>;

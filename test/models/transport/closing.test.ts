@@ -9,7 +9,7 @@ import {
   type StreamOptions,
   type StreamProtocol,
 } from '../../../models/index.ts';
-import { crash } from '../../../sim/world/lifecycle.ts';
+import { crash } from '../../../sim/world/nodes/lifecycle.ts';
 import { drive } from '../../support/bare-world.ts';
 
 interface TalkerState extends HasStreams {

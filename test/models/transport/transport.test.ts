@@ -13,7 +13,7 @@ import {
 } from '../../../sim/internal.ts';
 import { Injector } from '../../../sim/faults/inject/injector.ts';
 import { schedule } from '../../../sim/faults/core/schedule.ts';
-import { crash, restart } from '../../../sim/world/lifecycle.ts';
+import { crash, restart } from '../../../sim/world/nodes/lifecycle.ts';
 import {
   messageReceiver,
   messageSender,
