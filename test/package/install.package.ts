@@ -114,7 +114,7 @@ test('the package contains the build and its sources in at most 11.5 MB, and the
 
 test('the package contains every example that the manual names, with all its files and no others', () => {
   const packed = command(scratch, 'tar', '-tzf', tarball).match(/(?<=^package\/)examples\/.*/gm);
-  const named = PAGES.filter((page) => page !== 'CHANGELOG.md').flatMap(
+  const named = PAGES.filter((page) => !['CHANGELOG.md', 'docs/older-releases.md'].includes(page)).flatMap(
     (page) => readFileSync(page, 'utf8').match(/\bexamples\/[\w./-]*\w/g) ?? [],
   );
   expect(named).toContain('examples/orders');
