@@ -89,11 +89,13 @@ const BESIDE = 4;
 
 /** Says what shrinking left undone, and whether it reduced the load. Returns undefined if there is nothing to note. */
 export function endedText({ minimising, schedule }: Finding, { isForTest = false } = {}): string | undefined {
-  const { load } = minimising;
+  const { load, stormLoad } = minimising;
+  const rates = Object.entries(stormLoad ?? {}).map(([name, value]) => `${name}=${String(value)}`);
+  const lowered = stormLoad && `the search lowered the load for this storm, with ${rates.join(' ')}`;
   const reduced = load && `shrinking reduced the load from ${counted(load.from, 'operation')} to ${load.to}`;
   // A schedule without faults is minimal.
   const effort = schedule.length === 0 ? undefined : effortText(minimising, isForTest);
-  return [effort, reduced].filter((text) => text !== undefined).join('; ') || undefined;
+  return [effort, lowered, reduced].filter((text) => text !== undefined).join('; ') || undefined;
 }
 
 function effortText(

@@ -1,6 +1,6 @@
 /** Most storms of a busy design run at a quarter of its load. */
 import { describe, expect, test } from '@jest/globals';
-import { explore, parseSchedule, profileNamed, run } from '../../sim/index.ts';
+import { explore, parseSchedule, profileNamed, replay, run } from '../../sim/index.ts';
 import { SearchSpace } from '../../sim/search/index.ts';
 import { scenarioFrom } from '../support/run-design.ts';
 
@@ -60,13 +60,22 @@ describe('the load of storms', () => {
     expect(idsAt({ 'users.rate': '10/s' })).toEqual(idsAt({}).filter((id) => id !== 'recovery'));
   });
 
-  test('is in the repro of a failure @slow', () => {
+  test('is in the repro of a failure that needs it, and never in its pasted test @slow', () => {
     const scenario = store({ policy: 'no majority', checks: SAFETY });
-    const search = explore(scenario, { ...OPTIONS, strategy: 'storm', count: 30, bail: true, minimiseRuns: 10 });
-    const { property, repro } = search.find(({ kind }) => kind === 'finding').finding;
-    expect(repro.params['users.rate']).toBe('10/s');
-    const { seed, params, schedule } = repro;
-    const { verdicts } = run(scenario, { seed, params, faults: parseSchedule(schedule), operations: repro.limited });
-    expect(verdicts.find(({ check }) => check === property).status).toBe('violated');
+    const findings = ['1', '2', '3', '4'].map((seed) => {
+      const options = { ...OPTIONS, seed, strategy: 'storm', count: 30, bail: true, minimiseRuns: 12 };
+      return explore(scenario, options).find(({ kind }) => kind === 'finding').finding;
+    });
+    for (const { property, repro, regression, minimising } of findings) {
+      const statusIn = (options) => run(scenario, options).verdicts.find(({ check }) => check === property).status;
+      expect(repro.params['users.rate']).toBe(minimising.stormLoad?.['users.rate']);
+      expect(replay(scenario, repro).result.status).toBe('violated');
+      if (regression)
+        expect(statusIn({ seed: regression.seed, faults: parseSchedule(regression.faults) })).toBe('violated');
+    }
+    expect(new Set(findings.map(({ minimising }) => minimising.stormLoad?.['users.rate']))).toEqual(
+      new Set(['10/s', undefined]),
+    );
+    expect(findings.some(({ regression }) => regression)).toBe(true);
   });
 });

@@ -80,6 +80,8 @@ export function describe(
   const { nodes } = topologyOf(scenario, trial.params);
   const alsoViolates = result === undefined ? [] : otherViolations(result, verdict, safetyOnly);
   const needed = trial.faults.filter(({ id }) => table.find((row) => row.id === id)?.hasSameCheck !== true);
+  const lowered = Object.entries(drawn.params).filter(([name, value]) => value !== space.params[name]);
+  const stormLoad = lowered.length > 0 && { stormLoad: Object.fromEntries(lowered) };
   const storm = space.stormOriginAt(outcome.index);
   const finding = {
     check: verdict === undefined ? property : checkIdOf(verdict),
@@ -105,7 +107,7 @@ export function describe(
     targets: faultTargets(needed, nodes),
     causes: causesOf(remainingOf(drawn, minimised), nemesis.topology.nodes),
     ...(result === undefined ? { broken: { seed: trial.seed, params: trial.params } } : {}),
-    minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }) },
+    minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }), ...stormLoad },
     necessity: table,
     ...(shown && { repro: { ...reproOf(shown), finding } }),
   };

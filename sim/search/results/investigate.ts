@@ -1,6 +1,7 @@
 /** Shrinks and explains one violation of one schedule, to produce the finding that a search reports. */
 import { isCheckNamed } from '../../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { isSameData } from '../../base/values/same-data.ts';
 import { conditionsOf } from '../../base/run-seed.ts';
 import { scheduleJson, withoutFault } from '../../faults/core/schedule.ts';
 import { NEVER_HANGS } from '../../run/aborted-run.ts';
@@ -179,6 +180,16 @@ function budgetOf({ space, options }: Inquiry, failing: RunResult | undefined): 
   return isTriggerOnly ? Math.min(minimiseRuns, TRIGGER_BUDGET) : minimiseRuns;
 }
 
+/** Returns the trial of a storm with the load that the user has stated, if it fails in the same way with that. */
+function atFullLoad({ space, runs, property, options }: Inquiry, trial: Trial): Trial {
+  // The example of a trigger starts from the parameters of its schedule again.
+  if (isSameData(trial.params, space.params) || options.isTriggerOnly === true) return trial;
+  const { result } = runs.of(trial);
+  const full = { ...trial, params: space.params };
+  const way = result && violationKind(result, property);
+  return answerOf(runs.of(full), property, space.safetyOnly, way) === 'same' ? full : trial;
+}
+
 function analyse(
   inquiry: Inquiry,
   outcome: SearchOutcome,
@@ -187,7 +198,7 @@ function analyse(
   const { space, runs, property, options } = inquiry;
   if (property === NEVER_HANGS) return describeHang(inquiry, outcome);
   const { safetyOnly, nemesis } = space;
-  let drawn = space.trialOf(outcome);
+  let drawn = atFullLoad(inquiry, space.trialOf(outcome));
   const { result: failing } = runs.of(drawn);
   const { isTriggerOnly = false, stop = () => false, errorText = ({ message }) => message, progress } = options;
   const budget = budgetOf(inquiry, failing);
@@ -293,7 +304,9 @@ function regressionFields(inquiry: Inquiry, shrunk: Shrunk, { repro }: Finding):
   const isTimed = !stop() && verdict?.kind !== 'slo' && !(isQuick && hasOwnRequests);
   const afford = <T>(work: () => T): T | undefined => runs.within(most.explaining, work);
   const timing = isTimed ? afford(() => new Timing(runs.scenario, trial, evaluation, runs)) : undefined;
-  const failure = { drawn, shrunk: trial, timing, isQuick, budget };
+  const { params } = inquiry.space;
+  const fullLoad = isSameData(drawn.params, params) ? undefined : params;
+  const failure = { drawn, shrunk: trial, fullLoad, timing, isQuick, budget };
   const regression = hasOwnRequests
     ? NEEDS_REQUESTS
     : (afford(() => new RegressionTests(runs, evaluation).find(failure, stop)) ?? OUT_OF_RUNS);

@@ -138,6 +138,8 @@ export interface Finding extends FaultPlaces {
     readonly isTriggerOnly?: true;
     /** The number of client operations before and after shrinking, if it has reduced the load. */
     readonly load?: { readonly from: number; readonly to: number };
+    /** The parameters with which a storm has lowered the load, if the example needs them. */
+    readonly stormLoad?: Readonly<Record<string, unknown>>;
   };
   readonly necessity: readonly NecessityRow[];
   /** The faults as a test that a run has verified. They are stated by steps if their timing matters. */

@@ -35,6 +35,8 @@ interface Failure {
   /** The trial as the search generated it. */
   readonly drawn: Trial;
   readonly shrunk: Trial;
+  /** The parameters of the search, if a storm has lowered its load. */
+  readonly fullLoad?: Trial['params'] | undefined;
   readonly timing: Timing | undefined;
   /** Whether to save runs by trying only the finding's seed, and fewer forms. */
   readonly isQuick: boolean;
@@ -46,6 +48,7 @@ interface Failure {
 const SECOND_SHARE = 1 / 3;
 const STOPPED = 'the search ended before it had verified one';
 const UNDECIDED = 'leave another check undecided, so the run would not pass after a fix';
+const NEEDS_STORM_LOAD = "its faults need the repro's lower rate, which pasted faults cannot set";
 const SKIPS_CHECK = 'need a seed that would switch off another check';
 
 export class RegressionTests {
@@ -69,6 +72,7 @@ export class RegressionTests {
     const test = this.firstFailing(failure, stop);
     if (test !== undefined) return test;
     if (stop()) return STOPPED;
+    if (failure.fullLoad !== undefined) return NEEDS_STORM_LOAD;
     // Shrinking again would keep the seed.
     if (this.flawOf(failure.shrunk) === SKIPS_CHECK) return `its faults ${SKIPS_CHECK}`;
     const obstacle = this.obstacleOf(failure.shrunk);
@@ -84,7 +88,7 @@ export class RegressionTests {
   }
 
   private firstFailing(failure: Failure, stop: () => boolean): RegressionTest | undefined {
-    const { drawn, shrunk } = failure;
+    const { drawn, shrunk, fullLoad } = failure;
     const bounds = new FaultBounds(this.scenario, shrunk);
     const tried = new Set<string>();
     for (const [faults, setting] of this.candidates(failure, bounds)) {
@@ -95,7 +99,7 @@ export class RegressionTests {
       if (stop()) return undefined;
       const trial = {
         seed: setting.seed ?? this.scenario.seed,
-        params: { ...drawn.params, ...setting.params },
+        params: { ...(fullLoad ?? drawn.params), ...setting.params },
         faults,
       };
       const isTimed = !faults.some(isStatedByStep);

@@ -219,7 +219,8 @@ export class SearchSpace {
    * @internal
    */
   inputsAt(index: number): Omit<Trial, 'faults'> {
-    const isLowered = this.turnAt(index).source === 'storm' && this.coversWorkload(index);
+    // The scenario's own run can take the place of the first schedule.
+    const isLowered = index > 0 && this.turnAt(index).source === 'storm' && this.coversWorkload(index);
     return { seed: this.seedAt(index), params: isLowered ? this.#stormParams : this.params };
   }
 
