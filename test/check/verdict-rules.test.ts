@@ -13,7 +13,7 @@ import { scenarioOf } from '../run/ticking.ts';
 
 const END = s(30);
 const CONDITIONS =
-  'extended early unloaded worsens baseline late idle missed unreachable dead gap cut default recovers degraded web probing listed'.split(
+  'extended early unloaded worsens baseline late idle missed unreachable dead gap cut lowered default recovers degraded web probing listed'.split(
     ' ',
   );
 
@@ -55,7 +55,10 @@ function runOf({ conditions, own = [], recovers = 'held', supplied = 'held' }) {
   const steady = steadyStateRules(when('worsens', { from: 0, until: END, peakAt: s(40), durationParam: 'duration' }));
   const facts = {
     world,
-    review: (all) => all.map((one) => (when('cut', one.status === 'violated') ? { ...one, status: 'undecided' } : one)),
+    review: (all) =>
+      all
+        .filter((one) => !when('lowered', one.kind === 'slo'))
+        .map((one) => (when('cut', one.status === 'violated') ? { ...one, status: 'undecided' } : one)),
     board: { view, steadyState: steady?.(view) },
     declared,
     checks: recovery.checks,

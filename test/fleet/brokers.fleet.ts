@@ -35,7 +35,7 @@ async function outcomeAfter(broker: Broker, search: string, errors: Error[]): Pr
     {},
   );
   try {
-    return (await tasks.ask({ kind: 'repeat', index: 3 }, new AbortController().signal)).answer;
+    return await tasks.ask({ kind: 'repeat', index: 3 }, new AbortController().signal);
   } catch (error) {
     return error;
   } finally {

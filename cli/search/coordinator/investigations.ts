@@ -77,6 +77,12 @@ export class Investigations {
     }
   }
 
+  /** Takes an investigation of an earlier search. A first failure is announced again, which keeps its printed repro. */
+  restore(examined: Examined): void {
+    this.complete.set(wantedKey(examined), examined);
+    if (examined.finding !== undefined && this.isFirst(examined)) this.observer?.note(examined.finding);
+  }
+
   /** Starts the wanted investigations that are not running. */
   start(): readonly Promise<void>[] {
     const { coordinator, workers, isAborted } = this.search;

@@ -1,7 +1,6 @@
 /** Drives the coordinator of a search (sim/search/coordinator.ts) with several workers, and handles time limits and lost workers. */
 import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../../sim/index.ts';
 import { Coordinator, isPrimaryFailure, secondaryChecksOf } from '../../../sim/search/coordinator.ts';
-import { wantedKey } from '../../../sim/search/results/findings.ts';
 import { withExperiments } from '../../../sim/search/results/experiment-summary.ts';
 import { failureGroups } from '../../../sim/search/results/groups.ts';
 import { filesOf, type Uses } from '../../../harness/load/uses.ts';
@@ -192,7 +191,7 @@ export class SearchRun implements Interruptible {
     const examined = record.examined.filter(({ stage }) => hasSameStages || stage === undefined);
     this.coordinator.restore(checkpoint, failuresIn(record), examined);
     for (const failed of this.coordinator.failures) this.investigations.add(failed);
-    for (const one of examined) this.investigations.complete.set(wantedKey(one), one);
+    for (const one of examined) this.investigations.restore(one);
   }
 
   /** Runs the search to completion. Rethrows the error that aborted it, if any; earlier findings are kept. */

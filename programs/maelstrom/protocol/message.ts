@@ -13,6 +13,7 @@ export interface Message {
 
 /** The deepest nesting that Maelstrom's JSON parser accepts. */
 const MAX_DEPTH = 1000;
+const TOO_DEEP = `it is nested more than ${MAX_DEPTH} levels deep`;
 
 function isTooDeep(value: Json | undefined, depth: number): boolean {
   if (typeof value !== 'object' || value === null) return false;
@@ -24,10 +25,11 @@ export function parseMessage(line: string): Message | string {
   let value: Json;
   try {
     value = parseJson(line);
-  } catch {
-    return 'it is not JSON';
+  } catch (error) {
+    // The reviver for large numbers overflows the stack only far beyond the limit.
+    return (error as Error).name === 'RangeError' ? TOO_DEEP : 'it is not JSON';
   }
-  if (line.length > 2 * MAX_DEPTH && isTooDeep(value, 0)) return `it is nested more than ${MAX_DEPTH} levels deep`;
+  if (line.length > 2 * MAX_DEPTH && isTooDeep(value, 0)) return TOO_DEEP;
   if (!isRecord(value)) return 'it is not a JSON object with the fields src, dest and body';
   const { src, dest, body = null, id, ...others } = value;
   if (typeof src !== 'string') return `src: got ${excerptOf(src)}, expected the sender's id as a string`;

@@ -249,8 +249,19 @@ function analyse(
   const evaluation = { property, safetyOnly, way: found.result && violationKind(found.result, property) };
   const testing = { ...evaluation, ignoresHealing: isQuick && isSafetyFailure(found.result, property) };
   const { minimised, table } = removeUnnecessaryFaults(runs, found, testing, () => isTriggerOnly || isOver());
-  const shrunk = { drawn, minimised, table, evaluation, budget, isQuick, most };
-  const described = findingOf(minimised, table);
+  return addExplanations(
+    inquiry,
+    { drawn, minimised, table, evaluation, budget, isQuick, most },
+    findingOf(minimised, table),
+  );
+}
+
+/** Adds what further runs show about an example: its impact, its regression test, its identity and its timing. */
+function addExplanations(inquiry: Inquiry, shrunk: Shrunk, described: Finding): Finding {
+  const { runs, options } = inquiry;
+  const { isTriggerOnly = false, stop = () => false } = options;
+  const { minimised, evaluation, budget, isQuick, most } = shrunk;
+  const isOver = (): boolean => budget === 0 || stop() || runs.count >= most.explaining;
   const finding: Finding = {
     ...described,
     ...(runs.within(most.explaining, () => serviceImpact(inquiry, shrunk, !isOver())) ??
