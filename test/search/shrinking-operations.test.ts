@@ -70,6 +70,13 @@ test('the first guesses are the witness’s operations, those of its keys, and a
   expect(removed(20, needing(19), { witness: { at: ms(5) } }).tried.slice(0, 2)).toEqual([[], upTo(5)]);
 });
 
+test('a race that the removal of earlier operations destroys gets another seed', () => {
+  const witness = { operations: [29, 37], at: ms(38) };
+  const fails = (some, { seed }) => needing(29, 33, 37)(some) && (some.length === 40 || seed.endsWith('~3'));
+  const { left, m } = removed(40, fails, { witness });
+  expect([left, m.trial.seed.endsWith('~3')]).toEqual([[29, 33, 37], true]);
+});
+
 test('a failure that needs its load keeps it after a few runs, and reports no step', () => {
   const { left, tried, reports } = removed(200, (some) => some.length === 200);
   expect([left.length, tried.length, reports]).toEqual([200, 1 + 16, 0]);

@@ -105,7 +105,7 @@ function reduce(m: ShrinkState, { result, listed }: Seen, isValid: (next: Trial)
   const isGuessed =
     keepOnly(named) ||
     keepOnly(recent) ||
-    (mayReseed && recent.length > 0 && seeds.some((seed) => keepOnly(recent, seed))) ||
+    (mayReseed && recent.length > named.length && seeds.some((seed) => keepOnly(recent, seed))) ||
     larger.some((some) => keepOnly(some));
   if (!isGuessed && left.length > 2 * MAX_LISTED) {
     const stopAt = (before: number): boolean => accept({ ...limitsOf(m.trial), before });

@@ -196,9 +196,11 @@ function oneRound(m: ShrinkState, { result }: Attempt): void {
   if (result !== undefined && witness?.isFinalState !== true) {
     dropSequences(m, result);
     const before = m.trial;
-    // With jitter, removing one operation changes the latencies of all later ones, and a narrow race is gone.
-    flattenNoise(m);
-    if (result.operations.some(({ background }) => background !== true)) removeOperations(m);
+    if (result.operations.some(({ background }) => background !== true)) {
+      // With jitter, removing one operation changes the latencies of all later ones, and a narrow race is gone.
+      flattenNoise(m);
+      removeOperations(m);
+    }
     // Fewer operations often need fewer faults.
     if (m.trial !== before) removeFaults(m);
   }
