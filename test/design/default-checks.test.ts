@@ -25,7 +25,7 @@ test.each([
   ['overloaded', 'undecided', ['latency']],
   ['default-timeout', 'violated', ['latency']],
   ['unplaced-database', 'undecided', ['unplaced-component (components.db)']],
-  ['call-never-made', 'undecided', ['ineffective-setting (components.api.calls.catalogue)']],
+  ['call-never-made', 'undecided', ['ineffective-setting (components.api.calls.catalogue)', 'fault-missed (F1)']],
   ['thousand-threads', 'undecided', ['latency', 'ambiguous-value (components.api.threads)']],
   ['mysql-sync', 'undecided', ['writes', 'ambiguous-value (components.db.replicas)']],
   ['short-run', 'held', []],
@@ -159,7 +159,7 @@ describe('the commands @slow', () => {
     ['double-charge', 1, 'warning: repeated-work, subject: bank', SEARCH],
     ['lost-work', 1, 'warning: lost-work, subject: db, cause: async-call reset db', 'run shop.yaml --strict'],
     ['overload', 3, 'warning: overload, subject: api', 'run shop.yaml --strict'],
-    ['call-never-made', 3, 'warning: ineffective-setting, subject: components.api.calls.catalogue', SEARCH],
+    ['unplaced-database', 3, 'warning: unplaced-component, subject: components.db', SEARCH],
   ])('%s exits with %i, unless a known finding accepts it', (name, status, known, command) => {
     const args = command === SEARCH ? `${SEARCH} --profile none` : command;
     expect([orrery(name, args).status, orrery(name, args, known).status]).toEqual([status, 0]);
