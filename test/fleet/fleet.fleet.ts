@@ -164,7 +164,7 @@ test('a forged or corrupt result is rejected, and the task is sent again', async
     {},
   );
   const received = await tasks.ask({ kind: 'repeat', index: 3 }, new AbortController().signal);
-  expect(received.answer).toEqual(answer);
+  expect(received).toEqual(answer);
   expect(told).toEqual(Array(2).fill('rejected a forged or corrupt result and sent the task again'));
   await worker.close();
   await tasks.end();

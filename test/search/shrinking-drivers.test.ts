@@ -227,7 +227,7 @@ describe('shrinking', () => {
   });
 
   test.each([
-    ['an invariant', 'always', undefined, false],
+    ['an invariant', 'always', { at: s(3) }, false],
     ['a final state', 'always', { isFinalState: true }, true],
     ['liveness', 'eventually', undefined, true],
   ])('of %s needs complete runs after the removal of faults: %#', (_, kind, witness, isComplete) => {

@@ -27,11 +27,11 @@ export function shortenedFor(m: ShrinkState): Scenario | undefined {
   const { oracle, trial } = m;
   const { result } = oracle.complete(trial);
   const verdict = result?.verdicts.find((one) => isCheckNamed(one, oracle.property));
-  if (verdict === undefined || verdict.witness?.isFinalState === true) return undefined;
+  if (verdict?.witness === undefined || verdict.witness.isFinalState === true) return undefined;
   const { kind, check, witness } = verdict;
   const untilFailed = kind === 'always' ? untilViolated(oracle.scenario, check) : undefined;
-  const deadline = (witness?.at ?? Infinity) + graceOf(m.end);
-  const isSafety = (kind === 'always' || kind === 'history') && witness?.lost === undefined;
+  const deadline = witness.at + graceOf(m.end);
+  const isSafety = (kind === 'always' || kind === 'history') && witness.lost === undefined;
   if (!isSafety || hasPrograms(m.topology) || deadline >= m.end || !oracle.spend()) return untilFailed;
   const prefix = endingAt(untilFailed ?? oracle.scenario, deadline);
   // Some checks date their violation before the event that shows it.
