@@ -227,11 +227,11 @@ describe('shrinking', () => {
   });
 
   test.each([
-    ['an invariant', 'always', { at: s(3) }, false],
+    ['an invariant', 'always', { at: s(3), sentence: 'no' }, false],
     ['a final state', 'always', { isFinalState: true }, true],
     ['liveness', 'eventually', undefined, true],
   ])('of %s needs complete runs after the removal of faults: %#', (_, kind, witness, isComplete) => {
-    const runs = showing(always, { witness }, kind, violating({ ...pair, duration: () => s(3) }));
+    const runs = showing(always, { witness, nodes: [] }, kind, violating({ ...pair, duration: () => s(3) }));
     shrink(runs, trialOf([down(2)]), { property });
     // Otherwise there are only the given trial, the one without faults, and the result.
     expect(runs.count > 3).toBe(isComplete);
