@@ -1,4 +1,4 @@
-/** Chooses the encoding of a text file. */
+/** Chooses the encoding of a file. */
 export type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /** Returns the encoding that the byte order mark declares, and UTF-8 without one. */
@@ -13,5 +13,7 @@ export function encodingOf([a, b]: Uint8Array): Encoding {
  */
 export function decodedLeniently(bytes: Uint8Array): string | undefined {
   const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
-  return text.includes('\0') ? undefined : text;
+  // A stray zero byte does not make a file binary, because its secrets must still be masked.
+  const isBinary = text.includes('\0') && (text.includes('\ufffd') || text.slice(0, 2).includes('\0'));
+  return isBinary ? undefined : text;
 }
