@@ -12,17 +12,20 @@ const FACTOR = 10;
 /** The seconds of load at the original size. A size that accumulates has a run that is ten times as long. */
 const SECONDS = { accumulating: 5, fixed: 12 };
 
+/** Within a run, `process.cpuUsage` is simulated and returns zero. */
+const realCpuUsage = process.cpuUsage.bind(process);
+
 /** Returns the nanoseconds per event. They include the verdicts, but not the construction of the nodes. */
 function costOf(source: string): number {
   const scenario = scenarioOf(parseDesign(source, 'growth').design);
   let began: NodeJS.CpuUsage | undefined;
   const build: Scenario['build'] = (context) => {
     const built = scenario.build(context);
-    began ??= process.cpuUsage();
+    began ??= realCpuUsage();
     return built;
   };
   const { engine } = run({ ...scenario, build }, { seed: 'growth', reruns: false });
-  const { user, system } = process.cpuUsage(began);
+  const { user, system } = realCpuUsage(began);
   return ((user + system) * 1_000) / engine.events;
 }
 
