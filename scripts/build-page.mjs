@@ -25,7 +25,7 @@ const shared = {
   platform: 'neutral',
   mainFields: ['module', 'main'],
   format: 'iife',
-  target: ['es2022', 'chrome123', 'firefox120', 'safari17.5'],
+  target: ['es2022', 'chrome145', 'firefox144', 'safari26.2'],
   legalComments: 'none',
   logLevel: 'warning',
   // Only async nodes use it, and no page includes them.

@@ -1,6 +1,5 @@
 /** Prints the warnings of the runs that pass a matcher, each once per scenario. */
 import { warningText } from '../reports/model/warning-sections.ts';
-import { valueAt } from '../sim/base/collections.ts';
 import { vacuityGaps, type Vacuity } from '../sim/base/diagnostics/vacuity.ts';
 import { warning, warningKey, type Warning } from '../sim/base/diagnostics/warning.ts';
 import type { RunResult } from '../sim/run/result.ts';
@@ -32,7 +31,7 @@ export function warnOnPass(result: RunResult): void {
     ...verdicts.filter(({ kind, status }) => kind === 'sometimes' && status === 'violated'),
     ...notApplicable.filter(({ unmet }) => unmet),
   ].map(({ check }) => check);
-  const passes = valueAt(passesByScenario, scenario, () => ({
+  const passes = passesByScenario.getOrInsertComputed(scenario, () => ({
     count: 0,
     vacuity: vacuityOf(result),
     unreached,

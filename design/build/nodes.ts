@@ -1,5 +1,4 @@
 /** Adds the network and the nodes of a design to a world. */
-import { valueAt } from '../../sim/base/collections.ts';
 import { ConfigError, type Micros, type NodeComponent, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
@@ -85,7 +84,9 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
   const byLocation = new Map<string, AnyNodeOptions>();
   const build = (site: Site, index: number): AnyNodeOptions =>
     component.type.isUniform?.(component, site) === true
-      ? valueAt(byLocation, JSON.stringify(site.location), () => component.type.build(component, site, index))
+      ? byLocation.getOrInsertComputed(JSON.stringify(site.location), () =>
+          component.type.build(component, site, index),
+        )
       : component.type.build(component, site, index);
   for (const [i, self] of nodes.entries()) {
     const location = locationOf(component, i);

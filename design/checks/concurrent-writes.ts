@@ -19,7 +19,6 @@ import {
 } from '../../models/dynamo/dynamo-settings.ts';
 import type { Written } from '../../models/dynamo/generic-requests.ts';
 import { knownCell } from '../../models/storage/cell-tables.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { unevaluated } from '../../sim/base/diagnostics/undecided.ts';
 import {
   checkOptions,
@@ -137,8 +136,12 @@ class Conflicts {
     const { operation, key = operation, value = operation } = request;
     if (key === undefined) return;
     const { empty: cell } = this.settings.versioning;
-    const { writes } = valueAt(this.keys, key, (): KeyHistory => ({ writes: new Map(), current: new Set(), cell }));
-    const write = valueAt(writes, JSON.stringify(value), (): Write => ({
+    const { writes } = this.keys.getOrInsertComputed(key, (): KeyHistory => ({
+      writes: new Map(),
+      current: new Set(),
+      cell,
+    }));
+    const write = writes.getOrInsertComputed(JSON.stringify(value), (): Write => ({
       key,
       value,
       coordinator: call.to.id,

@@ -1,7 +1,6 @@
 /** Checks that a replicated store has no split brain. */
 import { withPlot, type Plot, type Sample } from '../../sim/check/core/plot.ts';
 import { held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { plural } from '../../sim/base/text.ts';
 import { instantText, type Check, type Micros, type NodeRef } from '../../sim/index.ts';
 import { logReplicaOf, type ReplicationKind } from '../observation/replica-readers.ts';
@@ -56,7 +55,11 @@ export const onePrimary = ({ name, groups, store }: OnePrimaryOptions): Check =>
         for (const { id: peer } of peers.get(id) ?? []) {
           const other = peer === id ? undefined : primaryAt(peer);
           if (other !== undefined && other.term <= own.term)
-            valueAt(takeovers, `${peer} ${other.term}`, () => ({ rival: id, at: view.now, length: other.length }));
+            takeovers.getOrInsertComputed(`${peer} ${other.term}`, () => ({
+              rival: id,
+              at: view.now,
+              length: other.length,
+            }));
         }
         const takeover = takeovers.get(tenure);
         if (takeover === undefined || own.committed <= takeover.length) return;

@@ -1,6 +1,6 @@
 /** Decides whether "still on its way" is an excuse. It is one only if something will process the work and the backlog is not growing. */
 import type { QueueState } from '../../models/queue/queue-state.ts';
-import { sum, valueAt } from '../../sim/base/collections.ts';
+import { sum } from '../../sim/base/collections.ts';
 import { diagnostic } from '../../sim/base/diagnostics/diagnostic.ts';
 import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { overloadText } from '../../sim/check/steady-state/backlog-growth.ts';
@@ -62,7 +62,7 @@ export class BacklogRisks {
     for (const source of this.sources) {
       const size = this.sizeOf(source);
       if (size !== undefined)
-        valueAt(this.samples, keyOfSource(source), () => []).push({ at, size, arrived: this.arrivalsAt(source, size) });
+        this.samples.getOrInsert(keyOfSource(source), []).push({ at, size, arrived: this.arrivalsAt(source, size) });
     }
   }
 

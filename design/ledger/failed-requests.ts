@@ -1,5 +1,5 @@
 /** Warns about what a request has left behind although its client saw an error. The ledger's table has only acknowledged requests. */
-import { appendTo, valueAt } from '../../sim/base/collections.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import { warning, type Warning } from '../../sim/base/diagnostics/warning.ts';
 import type { Operation, RunView } from '../../sim/index.ts';
 import { hasOutsideEffects, isCalledDirectly, type Account } from './account.ts';
@@ -60,7 +60,7 @@ export class FailedRequests {
     for (const { account, balance } of all)
       for (const item of balance.items.filter(({ entry }) => hasFailed(entry)))
         appendTo(
-          valueAt(byEntry, item.entry, () => new Map()),
+          byEntry.getOrInsertComputed(item.entry, () => new Map()),
           account,
           item,
         );

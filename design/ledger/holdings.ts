@@ -1,5 +1,4 @@
 /** Compares what a component has acknowledged with what it holds at the end of a run. */
-import { valueAt } from '../../sim/base/collections.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, type Micros, type NodeRef, type RunView } from '../../sim/index.ts';
 import { deliveriesIn, idempotencyKeyOf, isAcknowledged, originOf, requestOf } from '../observation/received-calls.ts';
@@ -148,7 +147,7 @@ function tableHoldings(
       );
     const stateOf = writeStates([...writes.values()].flat(), final, table, view.end, timesOf);
     for (const [entry, own] of writes)
-      valueAt(held, entry, () => []).push(...heldWrites(own, shard, (same) => stateOf(same, entry)));
+      held.getOrInsert(entry, []).push(...heldWrites(own, shard, (same) => stateOf(same, entry)));
   }
   return (entry) => held.get(entry) ?? [];
 }

@@ -2,7 +2,6 @@
  * Follows deferred work over time: when it became owed, and when it was done. This shows whether anything processes a queue during a fault
  * and after it. Only counts in a bounded number of intervals are kept.
  */
-import { valueAt } from '../../sim/base/collections.ts';
 import { classKey, type RequestClass } from '../../sim/history/request-classes.ts';
 import { ms, type Micros, type NodeRef, type Stall, type WorkProgress } from '../../sim/index.ts';
 import { shardNodesOf, type Account, type QueueHolding } from './account.ts';
@@ -37,7 +36,7 @@ export class Timeline implements WorkProgress {
   }
 
   add(event: keyof Counts, at: Micros): void {
-    valueAt(this.counts, at - (at % this.interval), () => ({ owed: 0, done: 0 }))[event]++;
+    this.counts.getOrInsertComputed(at - (at % this.interval), () => ({ owed: 0, done: 0 }))[event]++;
   }
 
   between(from: Micros, to: Micros): ReturnType<WorkProgress['between']> {
@@ -119,7 +118,9 @@ export class Progress {
       ...shards.map((shard) => ({ work, shard })),
     ];
     for (const of of classes)
-      valueAt(this.byClass, `${client} ${classKey(of)}`, () => new Timeline(piece, of, this.end)).add(event, at);
+      this.byClass
+        .getOrInsertComputed(`${client} ${classKey(of)}`, () => new Timeline(piece, of, this.end))
+        .add(event, at);
   }
 
   /** Pass each item once, when its state is final. */

@@ -1,7 +1,6 @@
 /** Observes a run, and files each call, transaction and job under the request that caused it. It ignores reads. */
 import { DECLINED } from '../../models/base/component-request.ts';
 import type { InTransaction, RowsResponse } from '../../models/isolation/store-protocol.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { clientOfRequest, requestIdOf } from '../../sim/history/request-ids.ts';
 import {
   CallError,
@@ -96,7 +95,7 @@ export class Recorder {
 
   private entry(key: string, at: Micros): Entry {
     const id = requestIdOf(key);
-    return valueAt(this.entries, id, () => ({ id, openedAt: at, touchedAt: at, calls: [], openCalls: 0 }));
+    return this.entries.getOrInsertComputed(id, () => ({ id, openedAt: at, touchedAt: at, calls: [], openCalls: 0 }));
   }
 
   private touch(key: string, at: Micros): Entry {

@@ -1,6 +1,6 @@
 /** The ledger of one run. It records the run, and balances each account at the end. invariants.ts states its invariants. */
 import { REPLICATION } from '../../models/dynamo/dynamo-protocol.ts';
-import { appendTo, sum, valueAt } from '../../sim/base/collections.ts';
+import { appendTo, sum } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import { clientNodeOf, type Micros, type ObservedCall, type RunView } from '../../sim/index.ts';
@@ -225,7 +225,7 @@ export class RunLedger {
   }
 
   private tablesOf(account: Account): readonly TableHistory[] {
-    return valueAt(this.tables, account, () =>
+    return this.tables.getOrInsertComputed(account, () =>
       'shards' in account ? account.shards.map((one) => new TableHistory(one.appliesRetries)) : [],
     );
   }

@@ -6,7 +6,6 @@
  * request turns up, the ledger asks for the history. The run is then repeated, and nothing is forgotten.
  */
 import type { QueueState } from '../../models/queue/queue-state.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros, RunView } from '../../sim/index.ts';
 import { isAcknowledged } from '../observation/received-calls.ts';
 import { shardNodesOf, type Account, type Shard } from './account.ts';
@@ -145,7 +144,7 @@ export class Settlement {
     this.hasCountedFailed ||= items.size > 0 && hasFailed(entry);
     for (const [account, own] of items) {
       this.progress.addItems(account, own);
-      const tallies = valueAt(this.tallies, account, () => new Map());
+      const tallies = this.tallies.getOrInsertComputed(account, () => new Map());
       for (const { state, count, client, isPromised, shard } of own) {
         const key = `${state} ${isPromised} ${shard} ${client}`;
         tallies.set(key, { state, client, isPromised, shard, count: count + (tallies.get(key)?.count ?? 0) });

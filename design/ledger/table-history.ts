@@ -1,6 +1,6 @@
 /** The contents of a table after each crash, restart or loss of a node. The final contents alone would not show a loss that later writes have covered. */
 import type { Micros } from '../../sim/index.ts';
-import { appendTo, valueAt } from '../../sim/base/collections.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import { appliedBy, type StoreWrite } from '../observation/store-writes.ts';
 
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
@@ -43,7 +43,7 @@ export class TableHistory {
   }
 
   sample(at: Micros, contents: Rows): void {
-    const { rows } = valueAt(this.samples, at, () => ({ at, rows: new Map() }));
+    const { rows } = this.samples.getOrInsertComputed(at, () => ({ at, rows: new Map() }));
     for (const [key, value] of contents) rows.set(key, rowText(key, value));
   }
 

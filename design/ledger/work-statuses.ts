@@ -1,7 +1,6 @@
 /** Reads what has become of the work in a queue, an outbox or a log when a run ends. */
 import { JOURNAL, type JournalRecord, type QueuedMessage, type QueueState } from '../../models/queue/queue-state.ts';
 import type { WebhookSenderState } from '../../models/webhooks/webhook-sender.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import type { Warning } from '../../sim/base/diagnostics/warning.ts';
 import { requestIdOf } from '../../sim/history/request-ids.ts';
 import type { Micros, NodeRef, Operation, RunView } from '../../sim/index.ts';
@@ -44,7 +43,7 @@ export class WorkStatuses {
 
   /** Returns undefined if the source is down. A destroyed source holds nothing. */
   in(source: BacklogSource): StatusesByRequest | undefined {
-    return valueAt(this.known, keyOfSource(source), () => {
+    return this.known.getOrInsertComputed(keyOfSource(source), () => {
       const all = areGone(partiesOf(source).keepers, this.view) ? [] : this.read(source);
       return { statuses: all && Map.groupBy(all, ({ id }) => requestIdOf(id)) };
     }).statuses;
@@ -140,7 +139,7 @@ export class WorkStatuses {
 
   /** The journal can be read while its broker is down. */
   private publishedTo({ node }: Pick<QueueBacklog, 'node'>): ReadonlySet<string> {
-    return valueAt(this.published, node.id, () => {
+    return this.published.getOrInsertComputed(node.id, () => {
       const journal = areGone([node], this.view) ? [] : this.journalOf(node);
       return new Set(journal.flatMap((record) => (record.event === 'published' ? record.message.id : [])));
     });

@@ -4,7 +4,6 @@
  * A value is superseded when a write that began after its own acknowledgement is acknowledged. A read that begins later and
  * returns that value is stale by the difference.
  */
-import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros, Operation } from '../../sim/index.ts';
 
 interface Version {
@@ -26,7 +25,7 @@ export class Versions {
 
   /** Pass the writes in the order of their start. */
   add({ key, input, invokedAt, completedAt }: Operation): void {
-    const register = valueAt(this.registers, key, () => ({
+    const register = this.registers.getOrInsertComputed(key, () => ({
       initial: { acknowledgedAt: -1, supersededAt: Infinity },
       recent: [],
     }));

@@ -1,5 +1,4 @@
 /** Reports the uses of private fields and the returns of functions in the user's code, through the debugger. */
-import { valueAt } from '../../sim/base/collections.ts';
 import { Closures, type PrivateUse } from '../../sim/run/shared-memory/closures.ts';
 import { withRealHost } from '../../sim/world/host/calls.ts';
 import type { World } from '../../sim/world/world.ts';
@@ -55,4 +54,5 @@ class Breakpoints {
 
 const byWorld = new WeakMap<World, Breakpoints>();
 
-export const breakpointsOf = (world: World): Breakpoints => valueAt(byWorld, world, () => new Breakpoints(world));
+export const breakpointsOf = (world: World): Breakpoints =>
+  byWorld.getOrInsertComputed(world, () => new Breakpoints(world));

@@ -1,6 +1,5 @@
 /** Links the steps and events of custom nodes to the user's code. */
 import { countAtMost } from '../../sim/base/binary-search.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import type { Frame } from '../../sim/base/source-line.ts';
 import type { RunResult, Scenario, TraceData } from '../../sim/index.ts';
 import type { RunSources, SourceFile, StackFrame, Step } from '../../sim/run/report-step.ts';
@@ -166,9 +165,9 @@ export function sourcesOf(result: RunResult, scenario: Scenario, read: SourceRea
   const indices = new Map<string, number>();
   /** `shown` is the frame at which the report opens the stack. */
   const indexOf = ({ frames }: Stack, shown: Frame | undefined): number =>
-    valueAt(indices, `${frames.map(keyOf).join()} ${frames.indexOf(shown as Frame)}`, () => {
+    indices.getOrInsertComputed(`${frames.map(keyOf).join()} ${frames.indexOf(shown as Frame)}`, () => {
       const own = frames.flatMap((frame) => {
-        const name = valueAt(names, locationOf(frame), () => add(maskedFile(frame, found, read)));
+        const name = names.getOrInsertComputed(locationOf(frame), () => add(maskedFile(frame, found, read)));
         return name === undefined ? [] : stackFrameOf(frame, name, shown);
       });
       return stacks.push(own) - 1;

@@ -1,5 +1,4 @@
 /** Bisects a failing run for the event after which it fails whatever the later random draws are. */
-import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros, RunResult, Scenario } from '../../sim/index.ts';
 import type { TraceData } from '../../sim/trace/trace.ts';
 import { headline } from '../facts/headline.ts';
@@ -40,7 +39,7 @@ export function pointOfNoReturn(
   if (times.length < 3 || Math.log2(times.length) * RUNS_PER_PROBE > budget) return undefined;
   const futures = new Map<string, boolean>();
   const fails = (index: number, salt: number): boolean =>
-    valueAt(futures, `${index} ${salt}`, () => {
+    futures.getOrInsertComputed(`${index} ${salt}`, () => {
       const redraw = { at: (times[index] as Micros) + 1, salt };
       const future = futures.size < budget ? rerun(result, scenario, { redraw, baseline: false }) : undefined;
       return future?.verdicts.some(({ check, status }) => check === verdict.check && status === 'violated') === true;

@@ -3,7 +3,6 @@
  * that each turn of a node is matched to its own row, even if the node has many turns at one instant.
  */
 import { countBelow } from '../../sim/base/binary-search.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { sourceFrames } from '../../sim/base/source-line.ts';
 import type { RunResult, Scenario, TraceData } from '../../sim/index.ts';
 import type { World } from '../../sim/internal.ts';
@@ -214,7 +213,7 @@ export class RowLines implements Follower {
     const reply = events.kind(next) === 'send' && events.isResponse(next) ? next : 0;
     const output = last > turn.rowsBefore || events.kind(last) === 'sync' ? last : reply;
     const row = own.includes(current) ? current : output;
-    if (row > 0) valueAt(this.turns, row, () => []).push(turn);
+    if (row > 0) this.turns.getOrInsert(row, []).push(turn);
     const sends = own.filter((one) => one > turn.rowsBefore && events.kind(one) === 'send');
     for (const { message, site } of turn.sends) {
       const sending = sends.find((one) => !this.sends.has(one) && events.label(one) === message);

@@ -3,7 +3,7 @@
  * and the rows that it produced on its node. An event is identified by its first row.
  */
 import { countBelow } from '../../sim/base/binary-search.ts';
-import { appendTo, valueAt } from '../../sim/base/collections.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import type { PhaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -291,7 +291,7 @@ export class Events {
   }
 
   private hasOnlyOrdinaryPhases(node: string): boolean {
-    return valueAt(this.isOrdinary, node, () => {
+    return this.isOrdinary.getOrInsertComputed(node, () => {
       const ranks = this.phaseRows(node).map((row) => this.rankOf(row, this.label(row)));
       return ranks.every((rank) => rank === 'ordinary' || rank === 'down');
     });

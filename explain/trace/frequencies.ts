@@ -3,7 +3,6 @@
  * if the same trigger reaches the same kind of node. An event's features are the fields that it changes, with the
  * direction of each change, and the messages that it sends.
  */
-import { valueAt } from '../../sim/base/collections.ts';
 import type { StateChange } from '../../sim/trace/state-changes.ts';
 import { formOf, type Events } from './events.ts';
 
@@ -205,7 +204,7 @@ export class Frequencies {
   }
 
   private word(text: string): number {
-    return valueAt(this.words, text, () => this.words.size + 8);
+    return this.words.getOrInsertComputed(text, () => this.words.size + 8);
   }
 
   /** Returns the number of the row's label. Errors differ by their codes, and notes not by their numbers. */
@@ -230,7 +229,7 @@ export class Frequencies {
     const group = this.groups[trace.node[event - 1] as number] ?? 0;
     const label = isResumed && trigger === event ? 0 : this.labelOf(trigger);
     const key = (label * RADIX + group) * 32 + (isResumed ? 0 : (trace.kind[event - 1] as number));
-    const type = valueAt(this.typeIds, key, () => this.types.length);
+    const type = this.typeIds.getOrInsertComputed(key, () => this.types.length);
     this.types[type] ??= { count: 0, earlier: 0, delays: 0, events: [], features: new Map() };
     this.typeOf[event] = type;
     this.typeAt(event).events.push(event);
@@ -261,7 +260,13 @@ export class Frequencies {
 
   private add(event: number, id: number): void {
     const { features } = this.typeAt(event);
-    const feature = valueAt(features, id, () => ({ id, event: 0, count: 0, earlier: 0, deviation: undefined }));
+    const feature = features.getOrInsertComputed(id, () => ({
+      id,
+      event: 0,
+      count: 0,
+      earlier: 0,
+      deviation: undefined,
+    }));
     if (feature.event === event) return;
     feature.event = event;
     this.features.push(feature);

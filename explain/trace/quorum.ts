@@ -1,6 +1,5 @@
 /** Finds the messages that a node had gathered from its peers when it acted, and the one whose value it used. */
 import { countAtMost } from '../../sim/base/binary-search.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { canonicalJson } from '../../sim/base/values/json.ts';
 import { memoize } from '../base/memoize.ts';
 import type { Events } from './events.ts';
@@ -45,7 +44,9 @@ const senderFieldsOf = memoize((events: Events): readonly string[] => {
   const offsets = new Map<string, Set<number>>();
   for (const { row, detail = '' } of events.reader.of('send'))
     for (const [, field, value] of events.isCustom(row) ? detail.matchAll(/"(\w+)":(\d+)/g) : [])
-      valueAt(offsets, field as string, () => new Set()).add(Number(value) - (events.trace.node[row - 1] as number));
+      offsets
+        .getOrInsertComputed(field as string, () => new Set())
+        .add(Number(value) - (events.trace.node[row - 1] as number));
   return [...offsets].flatMap(([field, { size }]) => (size === 1 ? field : []));
 });
 

@@ -2,7 +2,6 @@
  * Chooses the events that explain a violation. An event's score is its relevance times its interest. The best one is
  * chosen, its repetitions are folded into it, its own causes become more relevant, and events like it less so.
  */
-import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { causesOf } from './causes.ts';
 import { keptLines } from './change-text.ts';
@@ -172,7 +171,7 @@ export class Selection {
       const tie = Math.max((relevance.of[event] as number) / (this.scope.showsOnsets ? 4 : 1), nearness);
       if (tie === 0) continue;
       const interest =
-        valueAt(this.interests, event, () => interestOf(this.analysis, event)) +
+        this.interests.getOrInsertComputed(event, () => interestOf(this.analysis, event)) +
         (this.promoted.has(event) ? INTEREST.decisive : 0);
       const base = tie * interest;
       const score = base > highest ? base * this.novelty(event) : 0;

@@ -7,7 +7,6 @@ import { unescape } from 'node:querystring';
 import type * as Esbuild from 'esbuild';
 import { isInPackages, pathFrom } from '../../programs/os/base/host-paths.ts';
 import { COUNTER } from '../../sim/async/node-file.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { contains, outermost, type FileCoverage } from '../../sim/search/coverage/line-coverage.ts';
 import { textDigest } from '../../sim/trace/digest.ts';
 import { readText } from '../host/files.ts';
@@ -115,7 +114,7 @@ export class LineCounter {
   /** Counting is only advice, so a file that cannot be read or parsed is left out. */
   private withFile<T>(path: string, work: (file: CountedFile) => T): T | undefined {
     try {
-      const file = valueAt(this.files, path, () => ({
+      const file = this.files.getOrInsertComputed(path, () => ({
         text: readText(path, 'scenario file'),
         counters: new Map(),
         loaders: new Map(),
@@ -132,7 +131,7 @@ export class LineCounter {
   }
 
   private counterAt({ counters }: CountedFile, token: Token): Counter {
-    return valueAt(counters, keyOf(token), () => ({
+    return counters.getOrInsertComputed(keyOf(token), () => ({
       number: this.newCounter(),
       place: [token.line, token.column],
     }));

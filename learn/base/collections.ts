@@ -1,7 +1,5 @@
 /** Grouping and summarising lists of any length. */
 
-export { valueAt } from '../../sim/base/collections.ts';
-
 /** Returns the groups, the largest first. */
 export const largestGroups = <T, K>(items: Iterable<T>, keyOf: (item: T) => K): [K, T[]][] =>
   [...Map.groupBy(items, keyOf)].sort((a, b) => b[1].length - a[1].length);

@@ -1,6 +1,6 @@
 /** Assigns requests to components and endpoints, so that the calls between components form no cycle. */
 import { plural } from '../../sim/base/text.ts';
-import { largestGroups, valueAt } from '../base/collections.ts';
+import { largestGroups } from '../base/collections.ts';
 import {
   allRequests,
   calleeOf,
@@ -93,7 +93,7 @@ function groupsByLap(entries: readonly Entry[], positionOf: (request: Request) =
   const groupAt = (position: Position, lap: number): Group | undefined => {
     const key = `${position.rank} ${lap}`;
     if (lap > 0 && !groups.has(key) && (lap > MAX_LAPS || callbacks++ >= MAX_CALLBACKS)) return undefined;
-    return valueAt(groups, key, () => ({ ...position, lap, requests: [] }));
+    return groups.getOrInsertComputed(key, () => ({ ...position, lap, requests: [] }));
   };
   for (const request of entries.flatMap(requestsOf)) pending.push([request, groupAt(positionOf(request), 0) as Group]);
   for (const [request, from] of pending) {

@@ -2,7 +2,7 @@
  * Splits an operation into several endpoints if independent shares do not describe its calls. Only clients choose one of
  * several endpoints, so the split extends to the callers: each of their endpoints calls one endpoint of the callee.
  */
-import { largestGroups, quantilesOf, sumOf, valueAt } from '../base/collections.ts';
+import { largestGroups, quantilesOf, sumOf } from '../base/collections.ts';
 import { calleeOf, requestsOf, type Call, type Request } from '../traces/request.ts';
 import type { Caches } from './caches.ts';
 import type { Operation, Topology } from './components.ts';
@@ -133,7 +133,7 @@ export function endpointsOf({ components, entries, operationOf, targetOf }: Topo
   const assign = (request: Request, pattern: number | undefined): void => {
     const operation = operationOf(request);
     const known = byPattern.get(operation) as Map<number | undefined, Endpoint>;
-    const endpoint = valueAt(known, pattern, () => ({ operation, requests: [] }));
+    const endpoint = known.getOrInsertComputed(pattern, () => ({ operation, requests: [] }));
     endpoint.requests.push(request);
     endpoints.set(request, endpoint);
   };

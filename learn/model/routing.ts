@@ -1,6 +1,6 @@
 /** Finds the callers that choose an instance of their callee at random, and not by round robin. */
 import type { Micros } from '../../sim/index.ts';
-import { countOf, sumOf, valueAt } from '../base/collections.ts';
+import { countOf, sumOf } from '../base/collections.ts';
 import type { Request } from '../traces/request.ts';
 import type { Component, Topology } from './components.ts';
 import type { Layout } from './layout.ts';
@@ -50,7 +50,7 @@ function choicesOf({ entries, components, operationOf }: Topology): ReadonlyMap<
   const choices = new Map<Component, Choice[]>();
   const add = (caller: Component | undefined, callerInstance: string, at: Micros, callee: Request): void => {
     if (callee.isLost) return;
-    valueAt(choices, operationOf(callee).component, () => []).push({
+    choices.getOrInsert(operationOf(callee).component, []).push({
       caller,
       callerInstance,
       at,

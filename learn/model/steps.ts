@@ -1,6 +1,6 @@
 /** Finds the order of an endpoint's calls, which of them overlap, and how often each is made. */
 import type { Micros } from '../../sim/index.ts';
-import { countOf, medianOf, sumOf, valueAt } from '../base/collections.ts';
+import { countOf, medianOf, sumOf } from '../base/collections.ts';
 import { endOf, lastAttempt, startOf, type Call, type Request } from '../traces/request.ts';
 import type { Operation } from './components.ts';
 import { coveredTime, peakOverlap } from './intervals.ts';
@@ -110,7 +110,7 @@ export function stepsOf(
   const byTarget = new Map<Operation, Map<Request, readonly Call[]>>();
   for (const request of requests)
     for (const [target, calls] of Map.groupBy(request.calls, targetOf))
-      valueAt(byTarget, target, () => new Map()).set(request, calls);
+      byTarget.getOrInsertComputed(target, () => new Map()).set(request, calls);
   const frequent = [...byTarget].sort((a, b) => b[1].size - a[1].size);
   const rare = new Set(frequent.slice(MAX_STEPS).map(([target]) => target));
   if (rare.size > 0) for (const one of requests) one.calls = one.calls.filter((call) => !rare.has(targetOf(call)));

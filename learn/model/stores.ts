@@ -3,7 +3,7 @@
  * error rate, and treat writes differently from reads. A queue ignores reads, so the requests that reach one are writes.
  */
 import { mean } from '../base/statistics.ts';
-import { countOf, valueAt } from '../base/collections.ts';
+import { countOf } from '../base/collections.ts';
 import { allRequests, durationOf, type Request } from '../traces/request.ts';
 import type { Component, Operation, Topology } from './components.ts';
 
@@ -73,7 +73,7 @@ export function sharedQueues({ components, entries, targetOf }: Topology): Reado
     const publishers = new Map<Component, Request>();
     for (const request of allRequests([entry]))
       for (const { component } of request.calls.map(targetOf))
-        if (component.role === 'consumer' && valueAt(publishers, component, () => request) !== request)
+        if (component.role === 'consumer' && publishers.getOrInsert(component, request) !== request)
           shared.add(component);
   }
   return shared;

@@ -54,8 +54,7 @@ function hexOf(id: string): string {
   if (/^[\da-f]+$/.test(id)) return id;
   if (/^(?:0x)?[\da-f]+$/i.test(id)) return id.toLowerCase().replace('0x', '');
   if (!/^(?:[\w+/-]{11}=|[\w+/-]{22}==)$/.test(id)) return id;
-  const bytes = atob(id.replaceAll('-', '+').replaceAll('_', '/'));
-  return Array.from(bytes, (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join('');
+  return Uint8Array.fromBase64(id.replaceAll('-', '+').replaceAll('_', '/')).toHex();
 }
 
 /** In the order of OTLP's enum. */

@@ -4,7 +4,7 @@
  */
 import type { Micros } from '../../sim/index.ts';
 import type { Span } from '../base/span.ts';
-import { countOf, largestGroups, medianOf, quantilesOf, valueAt } from '../base/collections.ts';
+import { countOf, largestGroups, medianOf, quantilesOf } from '../base/collections.ts';
 import { durationOf } from './request.ts';
 import { attach, isOutgoing, signatureOf, type SpanNode, type Trace } from './span-node.ts';
 
@@ -95,7 +95,7 @@ export class LostSpans {
   private templateOf(shape: string): Template | undefined {
     const parents = this.parentsByShape.get(shape);
     if (parents === undefined) return undefined;
-    return valueAt(this.templates, shape, () => {
+    return this.templates.getOrInsertComputed(shape, () => {
       const usual = largestGroups(parents, signatureOf)[0]?.[1] as SpanNode[];
       const groups = [...Map.groupBy(usual, ({ span, children }) => instancesOf(span.instance, children))];
       const byInstances = new Map(groups.map(([instances, group]) => [instances, marginsOf(group)]));

@@ -1,6 +1,5 @@
 /** Links spans to their parents, and finds a parent for those whose own was not recorded. */
 import type { Span } from '../base/span.ts';
-import { valueAt } from '../base/collections.ts';
 import { LostSpans } from './lost-spans.ts';
 import { durationOf } from './request.ts';
 import { attach, isOrphan, isOutgoing, signatureOf, type SpanNode, type Trace } from './span-node.ts';
@@ -29,7 +28,7 @@ export function spanForest(spans: readonly Span[]): SpanForest {
   const traces = new Map<string, Trace>();
   const sampling = new Map<string, number>();
   for (const span of spans) {
-    valueAt(traces, span.trace, () => new Map()).set(span.id, { span, parent: undefined, children: [] });
+    traces.getOrInsertComputed(span.trace, () => new Map()).set(span.id, { span, parent: undefined, children: [] });
     if (span.sampling !== undefined && span.sampling > 0)
       sampling.set(span.trace, Math.min(span.sampling, sampling.get(span.trace) ?? 1));
   }
@@ -43,7 +42,7 @@ export function spanForest(spans: readonly Span[]): SpanForest {
     if (node.parent === undefined) continue;
     node.parent.children.push(node);
     if (node.parent.span.service !== span.service)
-      valueAt(callers, span.service, () => new Set()).add(node.parent.span.service);
+      callers.getOrInsertComputed(span.service, () => new Set()).add(node.parent.span.service);
   }
   const { accidental, rebuilt } = rebuildLostSpans(nodes, traces, callers);
   let adopted = 0;

@@ -11,7 +11,6 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/index.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import type { BackupServerState, Drill } from './backup-server.ts';
 import type { Point } from './protocol.ts';
 import type { ProxyState } from './proxy-state.ts';
@@ -208,7 +207,7 @@ class WrittenAt {
   note(store: string, { timeline, position, drained }: ProtectedStoreState, at: Micros): void {
     if (!this.begun.has(timeline)) this.begun.set(timeline, at);
     if (drained) return;
-    const reached = valueAt(this.stores, store, () => []);
+    const reached = this.stores.getOrInsert(store, []);
     // A crash discarded the unsynced changes, so no backup contains them.
     while ((reached.at(-1)?.position ?? -1) > position) reached.pop();
     if (reached.at(-1)?.position !== position) reached.push({ timeline, position, at });

@@ -8,7 +8,6 @@
  * times its fair share of in-flight requests is skipped, so a hot key spills over instead of overloading its owner.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { balanceFactor, boundedCapacity, firstWithCapacity } from '../hashing/bounded-loads.ts';
 import { hashRing } from '../hashing/hash-ring.ts';
 import type { Placement, WeightedMember } from '../hashing/placement.ts';
@@ -46,7 +45,7 @@ export function consistentHash(options: ConsistentHashOptions = {}): BalancerPol
   const made = new Map<string, Placement>();
   const placementOf = ({ backends }: ConsistentHashState): Placement => {
     const name = backends.map(({ id, weight }) => `${id}=${weight}`).join(' ');
-    return valueAt(made, name, () => make(backends.map(({ id, weight }) => ({ id, weight }))));
+    return made.getOrInsertComputed(name, () => make(backends.map(({ id, weight }) => ({ id, weight }))));
   };
   return {
     name: 'consistent-hash',

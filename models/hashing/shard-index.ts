@@ -1,5 +1,4 @@
 /** Maps keys to the numbers of shards. */
-import { valueAt } from '../../sim/base/collections.ts';
 import { oneOf, wholeNumber } from '../../sim/index.ts';
 import { hashRing } from './hash-ring.ts';
 import { murmur3 } from './murmur3.ts';
@@ -25,7 +24,7 @@ export function shardIndex(shards: number, rule: ShardingRule = 'modulo'): (key:
 export function sharedShardIndex(): typeof shardIndex {
   const known = new Map<string, (key: string) => number>();
   return (shards, rule) =>
-    valueAt(known, JSON.stringify([shards, rule]), () => {
+    known.getOrInsertComputed(JSON.stringify([shards, rule]), () => {
       const find = shardIndex(shards, rule);
       let last: string | undefined;
       let index = 0;

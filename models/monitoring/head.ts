@@ -1,6 +1,5 @@
 /** The in-memory samples of a monitor (Prometheus' head block), as plain data. */
 import type { Micros } from '../../sim/index.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { keyOf, labelIn, NAME, type Labels } from './promql/labels.ts';
 import type { Samples } from './promql/sample.ts';
 
@@ -22,7 +21,7 @@ export const placeOf = (labels: Labels): SeriesPlace => [labelIn(labels, NAME), 
 /** Appends a sample. Returns false and ignores it if the series already has one at or after that time. */
 export function keepSample(head: Head, labels: Labels, at: Micros, value: number): boolean {
   const [metric, key] = placeOf(labels);
-  const ofMetric = valueAt(head, metric, () => new Map());
+  const ofMetric = head.getOrInsertComputed(metric, () => new Map());
   const series = ofMetric.get(key);
   if (series === undefined) ofMetric.set(key, { labels, at: [at], values: [value] });
   else if ((series.at.at(-1) ?? -1) >= at) return false;

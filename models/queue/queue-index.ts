@@ -3,7 +3,7 @@
  * part of it, so it is neither recorded nor digested. It holds no object of the state.
  */
 import { countBelow, partitionPoint } from '../../sim/base/binary-search.ts';
-import { appendTo, valueAt } from '../../sim/base/collections.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import { assert, type Micros, type NodeRef } from '../../sim/index.ts';
 import { placeOf, type QueuedMessage } from './queue-state.ts';
 
@@ -47,7 +47,7 @@ class QueueIndex {
     const { group, priority, sequence } = message;
     this.ended(message);
     if (priority !== 0 || sequence > this.skippedUpTo) return;
-    const sequences = valueAt(this.skipped, group, () => []);
+    const sequences = this.skipped.getOrInsert(group, []);
     sequences.splice(countBelow(sequences, sequence), 0, sequence);
   }
 

@@ -1,5 +1,4 @@
 /** Finds the calls that a request may make. Each shard has its own call, so testing every call would be slow. */
-import { valueAt } from '../../sim/base/collections.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 import type { shardIndex } from '../hashing/shard-index.ts';
 import type { CallFilter } from './call-filter.ts';
@@ -32,7 +31,7 @@ export function callCandidates(calls: readonly FilteredCall[], indexOf: typeof s
     }
     const { nth, of, by } = only.shard;
     const create = (): ShardedCalls => ({ shardOf: indexOf(of, by), suffix, byShard: [] });
-    (valueAt(groups, JSON.stringify([of, by, suffix]), create).byShard[nth] ??= []).push(i);
+    (groups.getOrInsertComputed(JSON.stringify([of, by, suffix]), create).byShard[nth] ??= []).push(i);
   }
   if (groups.size === 0) return () => always;
   return ({ key }) => {

@@ -11,7 +11,6 @@ import {
   type NodeRef,
   type Sampler,
 } from '../../sim/index.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 import { ASIDE_OPTIONS, Aside } from '../cache/cache-aside-core.ts';
 import { ROUTINGS } from '../client/routing.ts';
@@ -106,7 +105,7 @@ export function compileCalls(
     const call = compiler.compile(options, `${where}[${i}]`);
     const times = wholeNumber(call.times ?? 1, `${where}[${i}].times`, { max: MAX_TIMES });
     const { id } = call.targets[0] as NodeRef;
-    const sameTarget = valueAt(byTarget, id, () => []);
+    const sameTarget = byTarget.getOrInsert(id, []);
     const earlier = sameTarget.filter((other) => mayBothBeMade(other, call)).length;
     if (startsStage(options, checked[i - 1])) stage++;
     const isFurtherShard = times > 1 && isNextShard(options, checked[i - 1]);

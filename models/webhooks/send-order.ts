@@ -3,7 +3,6 @@
  * is derived from the sender's state and is not part of it, so it is neither recorded nor digested.
  */
 import { partitionPoint } from '../../sim/base/binary-search.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/index.ts';
 
 type Pending = ReadonlyMap<string, { readonly key: string; readonly due: Micros }>;
@@ -75,7 +74,7 @@ export class SendOrder {
     const event = pending.get(id);
     if (event === undefined) return;
     const slot = { id, position: this.count++, group: this.isOrdered ? event.key : id, due: 0 };
-    if (valueAt(this.groups, slot.group, () => []).push(slot) === 1) this.schedule(slot, pending);
+    if (this.groups.getOrInsert(slot.group, []).push(slot) === 1) this.schedule(slot, pending);
   }
 
   private schedule(slot: Slot, pending: Pending): void {

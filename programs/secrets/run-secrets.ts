@@ -9,7 +9,6 @@ import { decodedLeniently } from '../os/base/text-encoding.ts';
 import { isEnvFile, originalOf, startsLikeEnvFile, secretsIn } from './env-text.ts';
 import { type Secret } from '../../sim/secrets/values.ts';
 import { registryOf, type Secrets } from '../../sim/secrets/registry.ts';
-import { valueAt } from '../../sim/base/collections.ts';
 import { secretsOfVariables } from '../../sim/secrets/credentials.ts';
 
 const MAX_BYTES = 5_000_000;
@@ -77,4 +76,5 @@ class ProgramSecrets {
 
 const byWorld = new WeakMap<object, ProgramSecrets>();
 
-export const secretsOf = (world: World): ProgramSecrets => valueAt(byWorld, world, () => new ProgramSecrets(world));
+export const secretsOf = (world: World): ProgramSecrets =>
+  byWorld.getOrInsertComputed(world, () => new ProgramSecrets(world));

@@ -42,9 +42,7 @@ export async function encodeShareLink(document: NamedDocument): Promise<string> 
   const fields = [document.file, document.name, document.text];
   const json = new TextEncoder().encode(JSON.stringify([...fields, checksumOf(fields)]));
   const packed = await through(json, new CompressionStream('deflate-raw'));
-  let letters = '';
-  for (const byte of packed) letters += String.fromCharCode(byte);
-  return KEY + btoa(letters).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  return KEY + packed.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 /** Whether the fragment of a URL is a share link, or the beginning of one. */
@@ -61,8 +59,7 @@ export async function decodeShareLink(hash: string): Promise<NamedDocument | und
 }
 
 async function decode(base64url: string): Promise<NamedDocument> {
-  const letters = atob(base64url.replaceAll('-', '+').replaceAll('_', '/'));
-  const packed = Uint8Array.from(letters, (letter) => letter.charCodeAt(0));
+  const packed = Uint8Array.fromBase64(base64url, { alphabet: 'base64url' });
   const bytes = await through(packed, new DecompressionStream('deflate-raw'), MAX_BYTES);
   const read: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   const [file, name, text, ...rest] = (Array.isArray(read) ? read : []) as unknown[];

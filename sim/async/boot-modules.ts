@@ -1,6 +1,5 @@
 /** The modules of Node that keep a registry for the whole process. Each boot of a node's file gets its own. */
 import type { Channel } from 'node:diagnostics_channel';
-import { valueAt } from '../base/collections.ts';
 import { builtIn, withModuleCache } from './host-process.ts';
 
 type Name = string | symbol;
@@ -12,7 +11,7 @@ function diagnosticsModule(): object {
   const real = builtIn('node:diagnostics_channel');
   const channels = new Map<Name, Channel>();
   const channel = (name: Name): Channel =>
-    valueAt(channels, name, () => Object.assign(real.channel(Symbol('a channel of a boot')), { name }));
+    channels.getOrInsertComputed(name, () => Object.assign(real.channel(Symbol('a channel of a boot')), { name }));
   const traced = (name: string): object =>
     Object.fromEntries(TRACING_EVENTS.map((event) => [event, channel(`tracing:${name}:${event}`)]));
   return {

@@ -5,7 +5,6 @@
  * that they end, and run/continuation.ts confirms that afterwards. Otherwise the run is repeated, and continues after its end.
  */
 import { Attachment } from '../base/attachment.ts';
-import { valueAt } from '../base/collections.ts';
 import { diagnostic, type Diagnostic } from '../base/diagnostics/diagnostic.ts';
 import { exceptionFor } from '../base/diagnostics/exceptions.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -200,7 +199,7 @@ function problemsOf(stuck: readonly Pending[], view: RunView, reached: Micros): 
 
 const all = new Attachment<World, Hangs>();
 
-export const hangsOf = (world: World): Hangs => valueAt(all, world, () => new Hangs(world));
+export const hangsOf = (world: World): Hangs => all.getOrInsertComputed(world, () => new Hangs(world));
 
 /**
  * Returns the field that gives the actor of an async node its default check.

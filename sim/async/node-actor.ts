@@ -1,6 +1,5 @@
 /** To the engine, an async node is an actor whose events are the turns of an event loop. */
 import { Attachment } from '../base/attachment.ts';
-import { valueAt } from '../base/collections.ts';
 import { DEFAULT_CHECKS, type DefaultChecks } from '../check/core/default-checks.ts';
 import type { Actor } from '../world/actors/actor.ts';
 import { ASYNC_NODE, type AsyncTraits } from '../world/event-loop.ts';
@@ -24,7 +23,7 @@ interface Runtime {
 const runtimes = new Attachment<World, Runtime>();
 
 function runtimeOf(world: World): Runtime {
-  return valueAt(runtimes, world, () => {
+  return runtimes.getOrInsertComputed(world, () => {
     const runtime: Runtime = { incarnations: [] };
     world.guards.hasAsyncNodes = true;
     const beginTurns = (): void => void (runtime.turns = new Turns(world));

@@ -4,7 +4,6 @@
  */
 import type { SourceMapPayload } from 'node:module';
 import type * as Esbuild from 'esbuild';
-import { valueAt } from '../base/collections.ts';
 import { ConfigError, SetUpError } from '../base/errors.ts';
 import { callerFile, callingLine, mapBundle } from '../base/source-line.ts';
 import { textDigest } from '../trace/digest.ts';
@@ -192,7 +191,7 @@ function requireOf(file: string, { isBrowser }: FileOrigin): (own: BootModules) 
   return (own) => (id) => {
     if (isBrowser && isBuiltin(id)) throw notInBrowser(id);
     if (!isBuiltin(id) && !/^orrery(\/|$)/.test(id)) return own.requireFrom(file)(id);
-    return own.builtIn(id.replace(/^node:/, '')) ?? valueAt(shared, id, () => withRealHost(() => load(id)));
+    return own.builtIn(id.replace(/^node:/, '')) ?? shared.getOrInsertComputed(id, () => withRealHost(() => load(id)));
   };
 }
 
@@ -271,7 +270,7 @@ export function mainOfFile(world: World, main: unknown, origin: FileOrigin): Com
   const { relative } = builtIn('node:path');
   const { folder, field } = origin;
   const path = locate(main, origin);
-  const { load, digests, code } = valueAt(compiled, `${origin.isBrowser ? 'browser' : 'node'} ${path}`, () =>
+  const { load, digests, code } = compiled.getOrInsertComputed(`${origin.isBrowser ? 'browser' : 'node'} ${path}`, () =>
     withRealHost(() => compile(existing(path, main, field), origin)),
   );
   for (const [file, digest] of digests) world.uses.set(relative(folder, file).replaceAll('\\', '/'), digest);

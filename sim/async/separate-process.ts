@@ -4,7 +4,6 @@
  * Its properties are replaced for each run, with functions that do not refer to the run. V8 keeps accessors in the old generation,
  * where a closure would keep a finished world alive.
  */
-import { valueAt } from '../base/collections.ts';
 import { callerPackage } from '../base/source-line.ts';
 import { print } from '../world/host/console.ts';
 import { endProcess } from '../world/host/exit.ts';
@@ -121,7 +120,7 @@ function assign(object: object, values: Readonly<Record<string, unknown>>): () =
 }
 
 function separate(host: SimulatedHost, real: NodeJS.Process): () => void {
-  const own = valueAt(accessors, real, () => new Accessors(real));
+  const own = accessors.getOrInsertComputed(real, () => new Accessors(real));
   const outer = own.environment;
   own.environment = new SharedEnvironment(host, 'process.env', outer?.base ?? real.env);
   const restoreAccessors = override(real, own.descriptors);

@@ -25,4 +25,10 @@ export class Attachment<K extends object, V> {
   set(owner: K, value: V): void {
     (Holder.valuesOf(owner) ?? Holder.valuesOf(new Holder(owner)))?.set(this, value);
   }
+
+  getOrInsertComputed(owner: K, create: () => V): V {
+    let value = this.get(owner);
+    if (value === undefined) this.set(owner, (value = create()));
+    return value;
+  }
 }

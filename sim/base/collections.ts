@@ -1,16 +1,5 @@
 /** Helpers for lists and maps. */
 
-/** Returns the value of a key, after creating it if it is missing. */
-export function valueAt<K, V>(
-  map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
-  key: K,
-  create: () => NoInfer<V>,
-): V {
-  let value = map.get(key);
-  if (value === undefined) map.set(key, (value = create()));
-  return value;
-}
-
 /** Appends an item to the list of a key. */
 export function appendTo<K, T>(lists: Map<K, T[]>, key: K, item: T): void {
   const list = lists.get(key);

@@ -2,7 +2,6 @@
  * The one table of the functions that depend on the host's time zone, locale or current time. Actors, async nodes and programs
  * apply it with their own `Place`.
  */
-import { valueAt } from './collections.ts';
 
 export interface Zone {
   readonly name: string;
@@ -101,7 +100,10 @@ function textsOf(zone: Zone, time: number): readonly [date: string, time: string
 const supported = new Map<string, boolean>();
 
 const isSupported = (locale: string): boolean =>
-  valueAt(supported, locale, () => HostFormat.supportedLocalesOf(Intl.Collator.supportedLocalesOf(locale)).length > 0);
+  supported.getOrInsertComputed(
+    locale,
+    () => HostFormat.supportedLocalesOf(Intl.Collator.supportedLocalesOf(locale)).length > 0,
+  );
 
 /** Appends the locale of the place, so that the host's is never the fallback. V8 caches formatters only for a single string. */
 function withLocale({ locale }: Place, requested: unknown): unknown {
@@ -136,7 +138,7 @@ function formatting(fields: Intl.DateTimeFormatOptions): LocalFunction {
       const time = args.length === 0 ? callOn(date, 'getTime') : NaN;
       if (Number.isNaN(time)) return Reflect.apply(original, date, forDates(place, args));
       const create = (): Intl.DateTimeFormat => Reflect.construct(HostFormat, forDates(place, [undefined, fields]));
-      return valueAt(formats, `${place.locale} ${place.zone.name}`, create).format(time);
+      return formats.getOrInsertComputed(`${place.locale} ${place.zone.name}`, create).format(time);
     },
   };
 }

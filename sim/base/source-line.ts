@@ -1,5 +1,4 @@
 /** Finds the line of the user's code that has called the engine. */
-import { valueAt } from './collections.ts';
 
 const FRAME = /(?:\(|at (?:async )?|@)((?:\w+:|\/).*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/;
 const CALLEE = /^\s*at (?:async )?(.*?) \(/;
@@ -49,7 +48,7 @@ function framesOf(site: Error | undefined): Frame[] {
   const frames: Frame[] = [];
   const lines = String(site?.stack).split('\n');
   for (const [i, text] of lines.entries()) {
-    const frame = valueAt(parsed, text, () => parseFrame(text));
+    const frame = parsed.getOrInsertComputed(text, () => parseFrame(text));
     if (frame === null) continue;
     frames.push(lines[i + 1]?.includes('new Promise (<anonymous>)') ? { ...frame, isExecutor: true } : frame);
   }

@@ -4,7 +4,6 @@
  * A run uses only a few kinds of wait for each purpose, and its own rates of failure and cancellation. That reaches extreme
  * states more often than one fixed mix (Groce et al., "Swarm testing", ISSTA 2012).
  */
-import { valueAt } from '../base/collections.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Choice, Choices } from '../trace/exercise-record.ts';
 
@@ -62,7 +61,7 @@ export class Chooser {
 
   /** Returns a setting of the generator that is the same for the whole run. */
   style<T>(name: string, generate: (random: RandomStream) => T): T {
-    return valueAt(this.styles, name, () => generate(this.stream(`style ${name}`))) as T;
+    return this.styles.getOrInsertComputed(name, () => generate(this.stream(`style ${name}`))) as T;
   }
 
   /** Returns milliseconds, or microtasks as a negative number. */

@@ -1,5 +1,4 @@
 /** The behaviour that all fakes share: each use takes a generated time, and succeeds, fails or is aborted. */
-import { valueAt } from '../base/collections.ts';
 import { isObject } from '../base/objects.ts';
 import { ordinal } from '../base/ordinal.ts';
 import type { Micros } from '../base/time.ts';
@@ -143,7 +142,7 @@ export class Dependency {
   private begin(method: Method, args: readonly unknown[], settle: Settle): void {
     const { journal, stage, chooser, origin } = this.context;
     const name = `${method.name}(${args.slice(0, method.arity).filter(isShown).map(describeValue).join(', ')})`;
-    const spans = valueAt(this.spans, name, () => []);
+    const spans = this.spans.getOrInsert(name, []);
     const count = spans.length + 1;
     if (count === 2) journal.relabel(spans[0] as number, `${ordinal(1)} ${name}`);
     stage.uses++;

@@ -1,6 +1,5 @@
 /** The events of a run, and the checks that are decided while it runs. */
 import type { NodeLoop } from '../async/node-loop.ts';
-import { valueAt } from '../base/collections.ts';
 import { ConfigError, SetUpError } from '../base/errors.ts';
 import { callingLine, sourceLines } from '../base/source-line.ts';
 import type { Micros } from '../base/time.ts';
@@ -102,7 +101,7 @@ export class Journal {
   }
 
   guarantee(title: string, kind: Verdict['kind'] = 'always'): Guarantee {
-    return valueAt(this.guarantees, title, () => new Guarantee(this, title, kind));
+    return this.guarantees.getOrInsertComputed(title, () => new Guarantee(this, title, kind));
   }
 
   /** Counts an event that only a stricter option would reject. `text` names such events, and that option. */

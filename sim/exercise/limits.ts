@@ -1,5 +1,4 @@
 /** The checks of limiters: the number of concurrent uses of a fake, and their rate. */
-import { valueAt } from '../base/collections.ts';
 import { ConfigError } from '../base/errors.ts';
 import { rejectUnknownFields } from '../base/known-fields.ts';
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
@@ -115,7 +114,7 @@ function checkRate(journal: Journal, dependency: Dependency, rate: Rate, scope: 
       if (guarantee.isViolated) return;
       starts++;
       guarantee.observed ??= () => plural(starts, 'start');
-      const excess = valueAt(meters, scope.keyOf(use), () => rate.meter()).admit(use.startedAt);
+      const excess = meters.getOrInsertComputed(scope.keyOf(use), () => rate.meter()).admit(use.startedAt);
       if (excess === undefined) return;
       const length = use.startedAt - excess.since;
       const when = length === 0 ? 'at the same time' : `within ${durationText(length)}`;

@@ -1,5 +1,4 @@
 /** The checks of a class that shares the results of a fake between calls: a result is fresh, or is not computed twice. */
-import { valueAt } from '../base/collections.ts';
 import { plural } from '../base/text.ts';
 import { durationText, type Micros } from '../base/time.ts';
 import type { Call, Calls } from './calls.ts';
@@ -74,7 +73,7 @@ export function checkCached(journal: Journal, calls: Calls, dependency: Dependen
     },
     ended(use) {
       if (use.hasFailed) return;
-      for (const call of calls.overdue) if (mayConcern(call, use)) valueAt(awaited, call, () => []).push(use);
+      for (const call of calls.overdue) if (mayConcern(call, use)) awaited.getOrInsert(call, []).push(use);
     },
   });
   calls.onSettle.push((call) => {

@@ -4,7 +4,6 @@
  * Reads need not be linearizable: while a write is in progress, a cache may return the new value and then the old one. A value
  * is older than a write if its own write had ended before that one began, or if the store has applied them in this order.
  */
-import { valueAt } from '../base/collections.ts';
 import { plural } from '../base/text.ts';
 import { durationText, type Micros } from '../base/time.ts';
 import type { Call, Calls } from './calls.ts';
@@ -100,7 +99,7 @@ export class Store {
 
   private transfer(value: unknown, transfer: Transfer): void {
     this.keys.add(transfer.key);
-    valueAt(this.transfers, identityOf(value), () => []).push(transfer);
+    this.transfers.getOrInsert(identityOf(value), []).push(transfer);
   }
 
   private writeOf(value: unknown): Call | undefined {

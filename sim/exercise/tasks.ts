@@ -1,5 +1,4 @@
 /** The checks of queues: each accepted task runs once, and in the order of the calls. */
-import { valueAt } from '../base/collections.ts';
 import { ordinal } from '../base/ordinal.ts';
 import { plural } from '../base/text.ts';
 import { durationText } from '../base/time.ts';
@@ -73,7 +72,7 @@ export class Tasks {
       return this.once.violate({ kind: 'unknown task', sentence, advice, span: use.span });
     }
     if (!this.isTask(call)) return;
-    const earlier = valueAt(this.uses, call, () => []);
+    const earlier = this.uses.getOrInsert(call, []);
     const previous = earlier.at(-1);
     earlier.push(use);
     this.once.observed ??= () => `${name} ran for ${plural(this.uses.size, 'call')}`;

@@ -5,7 +5,7 @@
  * A stage is overloaded if its backlog does not settle, or if it is offered all of its capacity (the utilisation law). With n arrivals,
  * neither test can tell a utilisation of 100 % from one that is 1/√n lower, so such a load counts as too high as well.
  */
-import { sum, valueAt } from '../base/collections.ts';
+import { sum } from '../base/collections.ts';
 import { s, type Micros } from '../base/time.ts';
 import { backlogGrowth, type BacklogSample } from '../check/steady-state/backlog-growth.ts';
 import { isBacklogGauge, isUnsettled, mean, samplesOf } from '../check/steady-state/backlog-trend.ts';
@@ -77,7 +77,9 @@ export class Saturation {
       if (series === undefined || !isBacklogGauge(name)) continue;
       // Messages are meant to stay in a queue that has never delivered one, such as a dead-letter queue.
       if (name === 'waiting' && value > 0 && value === total(metrics, node, ['queue.enqueued'])) continue;
-      valueAt(this.backlogs, `${node}/${name}`, () => ({ node, runs: [] })).runs.push(samplesOf(series, fromUs, toUs));
+      this.backlogs
+        .getOrInsertComputed(`${node}/${name}`, () => ({ node, runs: [] }))
+        .runs.push(samplesOf(series, fromUs, toUs));
     }
     if (this.rate === undefined) return;
     const { client, perSecond } = this.rate;
@@ -116,7 +118,9 @@ export class Saturation {
       const excess = total(metrics, node, REJECTED) / Math.max(1, total(metrics, node, ACCEPTED));
       const pool = pools.find(({ instances }) => instances.includes(node)) ?? { name: node, instances: [node] };
       const share = (busy * (1 + excess) * correction) / (full * pool.instances.length);
-      valueAt(this.resources, `${pool.name}/${name}`, () => ({ node: pool.name, runs: [] })).runs.push(share);
+      this.resources
+        .getOrInsertComputed(`${pool.name}/${name}`, () => ({ node: pool.name, runs: [] }))
+        .runs.push(share);
     }
   }
 

@@ -1,5 +1,4 @@
 /** Splits requests by endpoint, by shard and into reads and writes, so that a healthy majority cannot hide a failing minority. */
-import { valueAt } from '../base/collections.ts';
 import { isRejectedCas, type Operation } from './operation.ts';
 
 /** The requests that match every field. Without any, it has all requests. */
@@ -140,7 +139,7 @@ export class ByRequestClass<S extends { add(request: Operation): void }> {
   }
 
   private sinksOfShard({ number, classes, byShard }: Combination<S>, shard: string): readonly S[] {
-    return valueAt(byShard, shard, () =>
+    return byShard.getOrInsertComputed(shard, () =>
       this.join(
         classes.map((of) => ({ ...of, shard })),
         number,

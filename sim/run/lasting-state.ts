@@ -8,7 +8,6 @@
  * Nodes that each overwrite a global share it without any trace in the next run. The repetition therefore gives each boot its
  * own copy of the globals that the nodes have changed.
  */
-import { valueAt } from '../base/collections.ts';
 import { SimulationError } from '../base/errors.ts';
 import { truncate } from '../base/text.ts';
 import { instantText } from '../base/time.ts';
@@ -36,7 +35,7 @@ interface Usage {
 /** Tools copy a scenario to wrap its `build`, so the key is a function that all copies have, unless the scenario is malformed. */
 const usages = new WeakMap<object, Usage>();
 const usageOf = (scenario: Scenario): Usage =>
-  valueAt(usages, typeof scenario.duration === 'function' ? scenario.duration : scenario, () => ({
+  usages.getOrInsertComputed(typeof scenario.duration === 'function' ? scenario.duration : scenario, () => ({
     runs: 0,
     isWatched: false,
     hasRun: false,

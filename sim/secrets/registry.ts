@@ -4,7 +4,6 @@
  *
  * Most runs of a search pass, and show nothing. So a source is examined only when there is something to mask.
  */
-import { valueAt } from '../base/collections.ts';
 import { isRecord } from '../base/objects.ts';
 import type { World } from '../world/world.ts';
 import { hostMask } from './host-variables.ts';
@@ -83,7 +82,7 @@ const byWorld = new Attachment<World, Secrets>();
 
 /** Returns the secrets of a run, and turns its masking on. */
 export function registryOf(world: World): Secrets {
-  const secrets = valueAt(byWorld, world, () => new Secrets(world));
+  const secrets = byWorld.getOrInsertComputed(world, () => new Secrets(world));
   world.mask ??= secrets.mask.bind(secrets);
   return secrets;
 }

@@ -4,7 +4,6 @@
  * The steps of a program do not show its asynchronous context, so the parent of a call is inferred. It is certain if the
  * machine has only one request or operation in progress and makes no calls in the background.
  */
-import { valueAt } from '../base/collections.ts';
 import type { Node } from '../world/nodes/node.ts';
 import { StepWatcher, type Action, type StepCall } from '../world/recording/steps.ts';
 import type { World } from '../world/world.ts';
@@ -131,6 +130,6 @@ export class ProgramSpans extends StepWatcher {
   }
 
   private machineOf(node: string): Machine {
-    return valueAt(this.machines, node, () => ({ open: new Map(), woken: [] }));
+    return this.machines.getOrInsertComputed(node, () => ({ open: new Map(), woken: [] }));
   }
 }

@@ -4,7 +4,6 @@
  * Like the context of a tracing library, the current span belongs to a flow and not to an event. A flow keeps it while
  * it waits, and passes it to the flows that it starts.
  */
-import { valueAt } from '../base/collections.ts';
 import type { Operation } from '../history/operation.ts';
 import { Trace, type TraceKind } from '../trace/trace.ts';
 import type { Flow } from '../world/actors/actor.ts';
@@ -253,6 +252,6 @@ export class SpanTracer extends Tracer {
   }
 
   private openOn(node: string): Set<RunSpan> {
-    return valueAt(this.open, node, () => new Set());
+    return this.open.getOrInsertComputed(node, () => new Set());
   }
 }

@@ -1,6 +1,5 @@
 /** What Chromium's `fetch` has and Node's lacks: a limit of connections for each host, and a cache. */
 import { Delay, type NodeLoop } from '../async/node-loop.ts';
-import { valueAt } from '../base/collections.ts';
 import { s, us, type Micros } from '../base/time.ts';
 import type { Outgoing, Received } from './exchange.ts';
 import { requestName } from './frames.ts';
@@ -24,7 +23,7 @@ export class ConnectionLimit {
   /** Resolves with the function that frees the connection. */
   acquire({ method, url, signal }: Outgoing): Promise<() => void> {
     const { node } = this.loop;
-    const requests = valueAt(this.requests, url.origin, () => []);
+    const requests = this.requests.getOrInsert(url.origin, []);
     return new Promise((resolve, reject) => {
       const release = (): void => {
         const index = requests.indexOf(start);

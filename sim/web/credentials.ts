@@ -1,5 +1,4 @@
 /** Adds the URLs, headers and bodies of web nodes to the secrets of their run. */
-import { valueAt } from '../base/collections.ts';
 import { RequestSecrets } from '../secrets/credentials.ts';
 import { registryOf } from '../secrets/registry.ts';
 import type { World } from '../world/world.ts';
@@ -33,4 +32,4 @@ function watch(world: World): Frame[] {
 }
 
 export const noteCredentials = (world: World, frame: Frame): void =>
-  void valueAt(frames, world, () => watch(world)).push(frame);
+  void frames.getOrInsertComputed(world, () => watch(world)).push(frame);

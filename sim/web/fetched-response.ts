@@ -1,5 +1,4 @@
 /** The `Response` of a `fetch`. Node's streams are slow, so it gets one only if the caller needs more than its text. */
-import { valueAt } from '../base/collections.ts';
 import type { ResponseHead } from './frames.ts';
 
 export interface Fetched extends ResponseHead, Pick<Response, 'url' | 'redirected' | 'type'> {
@@ -93,4 +92,4 @@ function fetchedClassOf(Base: typeof Response): FetchedClass {
 const classes = new WeakMap<typeof Response, FetchedClass>();
 
 export const fetchedResponse = (fetched: Fetched): Response =>
-  new (valueAt(classes, Response, () => fetchedClassOf(Response)))(fetched);
+  new (classes.getOrInsertComputed(Response, () => fetchedClassOf(Response)))(fetched);

@@ -1,6 +1,5 @@
 /** Keeps the databases of fake-indexeddb in a log, with one record for each commit. Only an upgrade writes a whole database. */
 import type { NodeLoop } from '../async/node-loop.ts';
-import { valueAt } from '../base/collections.ts';
 import type { Class, Modules, RawDatabase, RawIndex, RawStore, Transaction } from './indexed-db-package.ts';
 import { appendToLog, readLog, type ShownChange } from './storage-log.ts';
 
@@ -122,7 +121,7 @@ export class DatabaseLog {
     const KeyRange = this.modules<Class<object> & { only(key: unknown): object }>('FDBKeyRange');
     const { storeRecord, deleteRecord, clear } = prototype;
     const add = (undo: object | undefined, change: Change): unknown =>
-      undo && valueAt(this.changes, undo, () => []).push(change);
+      undo && this.changes.getOrInsert(undo, []).push(change);
     const addDeletions = (undo: object | undefined, store: RawStore, range?: unknown): void => {
       for (const { key } of store.records.values(range)) add(undo, { op: 'delete', store: store.name, key });
     };

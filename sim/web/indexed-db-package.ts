@@ -3,7 +3,6 @@
  * use. The types list the private parts that Orrery uses, and test/web/browser-storage.test.ts pins the package's version.
  */
 import { builtIn } from '../async/host-process.ts';
-import { valueAt } from '../base/collections.ts';
 import { mapBundle } from '../base/source-line.ts';
 import { withRealHost } from '../world/host/calls.ts';
 
@@ -91,7 +90,7 @@ export function evaluatePackage(queueTask: (task: () => void) => void): Modules 
     if (known !== undefined) return known.exports;
     const module = { exports: {} };
     modules.set(name, module);
-    const evaluate = valueAt(compiled, name, () => withRealHost(() => compile(name)));
+    const evaluate = compiled.getOrInsertComputed(name, () => withRealHost(() => compile(name)));
     evaluate(module, module.exports, (id) => require(join(dirname(name), id)), { setImmediate: queueTask });
     return module.exports;
   };

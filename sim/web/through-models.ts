@@ -3,7 +3,6 @@
  * A response with a status of 500 or more is a rejection on the way, so that the models count it as a failure.
  */
 import { Delay } from '../async/node-loop.ts';
-import { valueAt } from '../base/collections.ts';
 import { SetUpError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
 import { NEVER, s, type Micros } from '../base/time.ts';
@@ -88,7 +87,7 @@ export function exchangeThroughModel(web: WebNode, model: Node, outgoing: Outgoi
   const { url, signal, method } = outgoing;
   requireStream(web, loop.node, model);
   const { world } = loop.node;
-  const idle = valueAt(web.idleToModels, url.origin, () => []);
+  const idle = web.idleToModels.getOrInsert(url.origin, []);
   return new Promise<Received>((resolve, fail) => {
     const aborted = (): void => fail(signal?.reason);
     const write = (part: BodyPart): void => {

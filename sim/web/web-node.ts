@@ -4,7 +4,6 @@ import { currentLoop } from '../async/current-loop.ts';
 import type { Incarnation } from '../async/incarnation.ts';
 import type { WebServer } from '../async/node-api.ts';
 import type { NodeLoop, WebApis } from '../async/node-loop.ts';
-import { valueAt } from '../base/collections.ts';
 import { SetUpError } from '../base/errors.ts';
 import { isObject } from '../base/objects.ts';
 import { s, type Micros } from '../base/time.ts';
@@ -191,7 +190,7 @@ export class WebNode implements WebApis, EndUser {
   }
 
   keepIdle(origin: string, end: WebEnd): void {
-    valueAt(this.idle, origin, () => []).push(end);
+    this.idle.getOrInsert(origin, []).push(end);
   }
 
   /** Returns whether this boot has opened a WebSocket to the address before. */
@@ -219,7 +218,7 @@ export class WebNode implements WebApis, EndUser {
   private findServer(url: string, later: (server: Server) => void): Server | undefined {
     if (this.server !== undefined) return this.server;
     this.waiting.push(later);
-    valueAt(this.web.unserved, this.loop.node, () => url);
+    this.web.unserved.getOrInsert(this.loop.node, url);
     return undefined;
   }
 }

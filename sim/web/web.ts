@@ -1,7 +1,6 @@
 /** The web of one world: its host names, and the settings of its nodes' connections. */
 import { Attachment } from '../base/attachment.ts';
 import type { WebOptions } from '../async/node-api.ts';
-import { valueAt } from '../base/collections.ts';
 import { ConfigError, SetUpError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isObject } from '../base/objects.ts';
@@ -116,4 +115,4 @@ export class Web {
 
 const webs = new Attachment<World, Web>();
 
-export const webOf = (world: World): Web => valueAt(webs, world, () => new Web(world));
+export const webOf = (world: World): Web => webs.getOrInsertComputed(world, () => new Web(world));

@@ -2,7 +2,6 @@
  * The freedoms of the platform that a run takes beside its faults, such as the cut of a body or a repeated request.
  * A run that may take only the first k of them has the same past, so a bisection finds one that a failure needs.
  */
-import { valueAt } from '../base/collections.ts';
 import type { Micros } from '../base/time.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Node } from './nodes/node.ts';
@@ -36,7 +35,7 @@ export class Freedoms {
   /** Each kind has its own stream on each node, so that it shifts no other random value. */
   random({ id, world }: Node, kind: string): RandomStream {
     const name = `${kind}/${id}`;
-    return valueAt(this.streams, name, () => new RandomStream(world.seed, name));
+    return this.streams.getOrInsertComputed(name, () => new RandomStream(world.seed, name));
   }
 
   redraw(salt: number): void {

@@ -2,7 +2,6 @@
  * Varies the timing of programs without a fault, as a busy machine does, so that their operations overlap and
  * interleave. Without it, a call takes about a millisecond, and two operations rarely meet in so short a time.
  */
-import { valueAt } from '../base/collections.ts';
 import type { Micros } from '../base/time.ts';
 import { RandomStream } from '../random/stream.ts';
 
@@ -49,6 +48,6 @@ export class VariedTiming {
   }
 
   private streamOf(machine: string): RandomStream {
-    return valueAt(this.streams, machine, () => new RandomStream(this.seed, `timing/${machine}`));
+    return this.streams.getOrInsertComputed(machine, () => new RandomStream(this.seed, `timing/${machine}`));
   }
 }

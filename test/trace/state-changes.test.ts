@@ -28,6 +28,8 @@ const EDITS = [
   (state, n) => (state.list = state.list.filter((_, i) => i !== n % 3)),
   (state, n) => state.map.set(`k${n % 2}`, { n }),
   (state, n) => [...state.map.values()].forEach((row) => (row.n = n)),
+  (state, n) => (state.map.getOrInsert(`k${n % 2}`, { n: 0 }).n = n),
+  (state, n) => state.map.getOrInsertComputed(`k${n % 3}`, (key) => ({ n: key })),
   (state) => state.map.clear(),
   (state, n) => state.set.add(n),
   (state) => state.set.delete([...state.set][0]),

@@ -1,5 +1,4 @@
 /** Logs the responses to a load without sessions that the check of server errors needs. */
-import { valueAt } from '../../../sim/base/collections.ts';
 import { routeOf, type Exchange } from './exchange.ts';
 
 interface PlainLog {
@@ -12,7 +11,10 @@ const logs = new WeakMap<object, PlainLog>();
 
 /** Keeps every server error, and the first other response of each route. */
 export function logPlainExchange(world: object, exchange: Exchange): void {
-  const { exchanges, working } = valueAt(logs, world, (): PlainLog => ({ exchanges: [], working: new Set() }));
+  const { exchanges, working } = logs.getOrInsertComputed(world, (): PlainLog => ({
+    exchanges: [],
+    working: new Set(),
+  }));
   const { status = 0 } = exchange;
   if (status < 500 && working.has(routeOf(exchange))) return;
   if (status < 500) working.add(routeOf(exchange));

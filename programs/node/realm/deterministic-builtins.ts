@@ -4,7 +4,6 @@
  */
 import { createHash } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
-import { valueAt } from '../../../sim/base/collections.ts';
 import { localize } from './locale.ts';
 import { replaceMethod } from './replace.ts';
 import { redirectSharedModules } from './shared-modules.ts';
@@ -97,7 +96,7 @@ function replaceCompilation(): void {
         ),
       )
       .digest('hex');
-    return valueAt(compiled, key, () => new api.Module(bytes));
+    return compiled.getOrInsertComputed(key, () => new api.Module(bytes));
   };
   api.compile = async (bytes: unknown) => compile(bytes);
   const instantiate = async (source: unknown, imports: unknown): Promise<object> => {

@@ -1,5 +1,4 @@
 /** Makes `Date`, `Intl`, `Temporal` and the `toLocale...` methods use the locale, time zone and clock of the current machine. */
-import { valueAt } from '../../../sim/base/collections.ts';
 import { DEFAULT_LOCALE, LOCAL_FUNCTIONS, type LocalFunction, type Place } from '../../../sim/base/local-functions.ts';
 import { adjustArguments, replaceMethod, type Method } from './replace.ts';
 import { currentEnvironment, zoneNamed } from './time-zone.ts';
@@ -25,7 +24,7 @@ const CURRENT: Place = {
   get locale() {
     const env = currentEnvironment() ?? {};
     const name = env['LC_ALL'] || env['LC_MESSAGES'] || env['LANG'] || 'C';
-    return valueAt(locales, name, () => tagOf(name));
+    return locales.getOrInsertComputed(name, () => tagOf(name));
   },
   get unixMs() {
     return currentMachine()?.wallMs() ?? Date.now();

@@ -2,7 +2,6 @@
  * Converts between UTC and the local time of the current machine. V8 has one time zone for the whole process, so the
  * offsets come from `Intl`.
  */
-import { valueAt } from '../../../sim/base/collections.ts';
 import { currentView } from './turn.ts';
 import { UTC, type Zone } from '../../../sim/base/local-functions.ts';
 
@@ -46,7 +45,7 @@ class TimeZone implements Zone {
 
   private offsetOnDay(day: number): number {
     if (this.daily.size > MAX_CACHED) this.daily.clear();
-    return valueAt(this.daily, day, () => this.lookUp(day * DAY));
+    return this.daily.getOrInsertComputed(day, () => this.lookUp(day * DAY));
   }
 
   private lookUp(time: number): number {

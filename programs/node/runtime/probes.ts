@@ -2,7 +2,6 @@
  * Many packages try an addon, a tool or a host while they load, and work without it. That is a probe: the application has not
  * asked for it, and does not learn that it has failed. If the package then fails to load, it was none.
  */
-import { valueAt } from '../../../sim/base/collections.ts';
 import { loadingPackage, packageOf } from './culprit.ts';
 import type { Thread } from './thread.ts';
 
@@ -16,7 +15,7 @@ function isProbing(thread: Thread): boolean {
 }
 
 export function reportUnlessProbe(thread: Thread, report: () => void): void {
-  if (isProbing(thread)) valueAt(deferred, thread, () => []).push(report);
+  if (isProbing(thread)) deferred.getOrInsert(thread, []).push(report);
   else report();
 }
 
@@ -33,7 +32,7 @@ const fetched = new WeakMap<Thread, Set<string>>();
 
 export function noteFetch(thread: Thread, input: unknown): void {
   const url = typeof input === 'string' || input instanceof URL ? URL.parse(String(input)) : null;
-  if (url !== null && isProbing(thread)) valueAt(fetched, thread, () => new Set()).add(url.hostname);
+  if (url !== null && isProbing(thread)) fetched.getOrInsertComputed(thread, () => new Set()).add(url.hostname);
 }
 
 /** A probe accounts for one lookup. The application may need the same host later. */

@@ -1,5 +1,4 @@
 /** The worker that handles a report's requests, one at a time. It is bundled with one scenario. */
-import { valueAt } from '../../../sim/base/collections.ts';
 import {
   livenessStart,
   parseSchedule,
@@ -155,7 +154,7 @@ class RequestHandler {
   }
 
   private historyOf(which: RunKind, trace: TraceData): StateHistory {
-    return valueAt(this.histories, which, () => new StateHistory(trace));
+    return this.histories.getOrInsertComputed(which, () => new StateHistory(trace));
   }
 
   private scenario(name: string): Scenario {

@@ -1,5 +1,4 @@
 /** The counters of INFO. */
-import { valueAt } from '../../../sim/base/collections.ts';
 import type { RedisError } from '../protocol/reply.ts';
 import type { Command } from './command.ts';
 
@@ -20,7 +19,7 @@ export class Stats {
   readonly errors = new Map<string, number>();
 
   count({ name }: Command, outcome: Outcome): void {
-    const counts = valueAt(this.commands, name, () => ({ calls: 0, rejected: 0, failed: 0 }));
+    const counts = this.commands.getOrInsertComputed(name, () => ({ calls: 0, rejected: 0, failed: 0 }));
     counts[outcome]++;
     if (outcome === 'calls') this.processed++;
   }

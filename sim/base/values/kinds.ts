@@ -6,7 +6,6 @@
  * - A class instance is its public fields.
  * - An instance with hidden state is its `toJSON()`. Without one, its private fields can be read, but not copied.
  */
-import { valueAt } from '../collections.ts';
 
 /** Returns `Date`, `RegExp` and so on. Unlike `instanceof`, it also works for the objects of another realm, as in Jest. */
 export const builtInTypeOf = (value: object): string => Object.prototype.toString.call(value).slice(8, -1);
@@ -81,7 +80,7 @@ function factsOfClass(given: unknown): ClassFacts {
 const classes = new WeakMap<object, ClassFacts>();
 
 export const factsOf = (instance: object): ClassFacts =>
-  valueAt(classes, Object.getPrototypeOf(instance) ?? instance, () => factsOfClass(instance.constructor));
+  classes.getOrInsertComputed(Object.getPrototypeOf(instance) ?? instance, () => factsOfClass(instance.constructor));
 
 /**
  * Returns whether the public fields of an instance are not all of its state. Without any, the state may be native, in symbols or

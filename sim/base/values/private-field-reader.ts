@@ -2,7 +2,6 @@
  * Reads the private fields of an instance through V8's inspector, which responds synchronously on the same thread. It runs no
  * getter, and costs about 0.1 ms.
  */
-import { valueAt } from '../collections.ts';
 
 /** The inspector's form of a value. */
 interface Remote {
@@ -56,7 +55,7 @@ export class PrivateFieldReader {
       this.post('Runtime.releaseObjectGroup', GROUP);
       this.ids = new WeakMap();
     }
-    return valueAt(this.ids, owner, () => {
+    return this.ids.getOrInsertComputed(owner, () => {
       this.slot.values = [owner];
       return this.call('function () { return this.values[0]; }').objectId;
     });

@@ -6,7 +6,6 @@
  * it excuses the whole group, because any replica may hold the missing update. A permanent one restarts the limit, and
  * then excuses all pairs but those that are still in contact with each other and with a majority.
  */
-import { valueAt } from '../../base/collections.ts';
 import { durationText, instantText, type Micros } from '../../base/time.ts';
 import { undecided } from '../../base/diagnostics/undecided.ts';
 import type { Fault } from '../../faults/core/fault.ts';
@@ -28,7 +27,7 @@ export class Contacts {
   }
 
   of(node: string): Set<string> {
-    return valueAt(this.peers, node, () => new Set());
+    return this.peers.getOrInsertComputed(node, () => new Set());
   }
 
   /** Returns `nodes` and those that are connected to them, through nodes that are `included`. */
@@ -131,7 +130,7 @@ export class ReplicaFaults {
   }
 
   private excusesOf([a, b]: Difference['nodes']): readonly Period[] {
-    return valueAt(this.excuses, `${a}\n${b}`, () => [
+    return this.excuses.getOrInsertComputed(`${a}\n${b}`, () => [
       ...this.periods,
       ...this.permanent.map(({ at }) => ({ at, until: Math.max(at, this.inContactFrom(a, b, at)) })),
     ]);

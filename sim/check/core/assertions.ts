@@ -1,7 +1,6 @@
 /** The outcomes of the calls of `orrery/assert` in one run. Their names are known only once they have run. */
 import { Attachment } from '../../base/attachment.ts';
 import { builtInTypeOf } from '../../base/values/kinds.ts';
-import { valueAt } from '../../base/collections.ts';
 import { canonicalJson } from '../../base/values/json.ts';
 import { isObject } from '../../base/objects.ts';
 import { truncate } from '../../base/text.ts';
@@ -109,7 +108,7 @@ class AssertionLog {
   }
 
   private entryOf(check: string, kind: Entry['kind']): Entry {
-    return valueAt(this.entries, check, () => ({ kind, passes: 0 }));
+    return this.entries.getOrInsertComputed(check, () => ({ kind, passes: 0 }));
   }
 }
 
@@ -134,7 +133,8 @@ export function formatValue(value: unknown): string {
 const logs = new Attachment<object, AssertionLog>();
 
 /** Returns the log of a run, which is identified by its world. */
-export const assertionLogOf = (run: object): AssertionLog => valueAt(logs, run, () => new AssertionLog(run as World));
+export const assertionLogOf = (run: object): AssertionLog =>
+  logs.getOrInsertComputed(run, () => new AssertionLog(run as World));
 
 export const assertionsIn = (world: World): AssertionResults =>
   logs.get(world)?.results() ?? { verdicts: [], unmet: [] };

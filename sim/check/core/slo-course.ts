@@ -1,5 +1,5 @@
 /** Counts, in constant memory, how the requests or messages of an SLO fared in each part of a run. */
-import { sum, valueAt } from '../../base/collections.ts';
+import { sum } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import { cachedClientNodeOf } from '../../history/client-groups.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -43,7 +43,7 @@ export interface BinCounts {
 const newCounts = (): BinCounts => ({ started: new Float64Array(BINS + 1), missed: new Float64Array(BINS + 1) });
 
 function countIn(classes: Map<string, BinCounts>, name: string, bin: number, isMissed: boolean): void {
-  const { started, missed } = valueAt(classes, name, newCounts);
+  const { started, missed } = classes.getOrInsertComputed(name, newCounts);
   (started[bin] as number)++;
   if (isMissed) (missed[bin] as number)++;
 }

@@ -5,7 +5,6 @@
  * completed before it started. Placing a read early never blocks a later one, so this greedy method succeeds whenever
  * any placement does. It takes O(n log n).
  */
-import { valueAt } from '../../base/collections.ts';
 import type { Operation } from '../../history/operation.ts';
 import { callOf, type Call } from './object-model.ts';
 import type { Replay } from './order-witness.ts';
@@ -31,7 +30,7 @@ export function withObservers(
   const parts = new Map<string, Part>();
   const partOf = (operation: Operation): Part => {
     const name = replay.partOf(operation);
-    return valueAt(parts, name, () => ({ updates: [], observers: [] }));
+    return parts.getOrInsertComputed(name, () => ({ updates: [], observers: [] }));
   };
   for (const id of order) {
     const operation = byId.get(id);

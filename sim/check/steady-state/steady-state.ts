@@ -2,7 +2,6 @@
  * A pass needs a steady state. A check that held is undecided if a longer run would violate it: a backlog grows, the misses of an SLO
  * continue, or a release has not finished. An SLO that has too few requests for its target gets a longer run too.
  */
-import { valueAt } from '../../base/collections.ts';
 import { diagnostic } from '../../base/diagnostics/diagnostic.ts';
 import { durationText, instantText, s, type Micros } from '../../base/time.ts';
 import { exceptionFor, type Exceptions } from '../../base/diagnostics/exceptions.ts';
@@ -120,7 +119,13 @@ class SteadyState implements SteadyStateRules {
     const { course, items, budget } = evidence;
     const { check } = verdict;
     const least = this.plan.failsByChance || evidence.within !== undefined ? 1 : LEAST_BUDGET_WITHOUT_CHANCE;
-    const sample = valueAt(this.samples, `${check} ${budget}`, () => ({ check, items, budget, least, size: 0 }));
+    const sample = this.samples.getOrInsertComputed(`${check} ${budget}`, () => ({
+      check,
+      items,
+      budget,
+      least,
+      size: 0,
+    }));
     this.slos.push({ ...evidence, verdict });
     sample.size += course.count('started', 0, this.view.end);
     return withForecast(verdict, new Forecaster(this.view, this.plan, faults).ofSlo(evidence));

@@ -1,5 +1,4 @@
 /** Injects network faults, as conditions on the affected links. */
-import { valueAt } from '../../base/collections.ts';
 import { compile } from '../../random/sampler.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import { breakConnections } from '../../world/connections/broken-connection.ts';
@@ -133,7 +132,7 @@ function splitWrites({ from, to, reset = false }: FaultOf<'split-writes'>, force
     if (!applies(world.named(sender), world.named(receiver)) || (reset && (length < 2 || streams.has(link))))
       return undefined;
     force.effect.count++;
-    const random = valueAt(streams, link, () => force.stream(link));
+    const random = streams.getOrInsertComputed(link, () => force.stream(link));
     // Half of the splits are near an end, where protocols have their length prefixes and delimiters.
     const offset = random.between(reset ? 1 : 0, Math.min(length - 1, random.pick([8, length])));
     return { offset: random.pick([offset, length - offset]), reset };

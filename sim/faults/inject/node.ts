@@ -1,5 +1,4 @@
 /** Injects faults on single nodes and on groups of nodes. */
-import { valueAt } from '../../base/collections.ts';
 import { unreachable } from '../../base/assert.ts';
 import type { KeyedRandom } from '../../random/keyed-random.ts';
 import { compile, type Sampler } from '../../random/sampler.ts';
@@ -90,7 +89,7 @@ function slowNode(fault: FaultOf<'slow'>, force: ActiveFault, node: Node, factor
   if (fault.delay === undefined) return;
   const draws = new Map<Node, KeyedRandom>();
   const drawsFor = (sender: Node): KeyedRandom => {
-    return valueAt(draws, sender, () => force.draws(sender, node));
+    return draws.getOrInsertComputed(sender, () => force.draws(sender, node));
   };
   const slowdown: Slowdown = { delay: compile(fault.delay), drawsFor, effect: force.effect };
   force.join(node.sluggish, slowdown);

@@ -2,7 +2,6 @@
  * Records the phases that nodes were in when faults started and ended. A search uses this to compare the combinations
  * it has covered with those that exist.
  */
-import { valueAt } from '../../base/collections.ts';
 import type { Node } from '../../world/nodes/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
@@ -65,6 +64,6 @@ export class PhaseCoverage {
   private note({ role, phase, index }: Node): ObservedPhase {
     const latest = this.latest[index];
     if (latest?.phase === phase) return latest;
-    return (this.latest[index] = valueAt(this.seen, `${role}\n${phase}`, () => ({ role, phase })));
+    return (this.latest[index] = this.seen.getOrInsertComputed(`${role}\n${phase}`, () => ({ role, phase })));
   }
 }

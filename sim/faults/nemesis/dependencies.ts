@@ -1,5 +1,4 @@
 /** The tiers that work must pass through. A search uses them to recognise faults that no system could survive. */
-import { valueAt } from '../../base/collections.ts';
 import type { NemesisNode } from './topology.ts';
 
 /** Nodes that can stand in for each other. */
@@ -46,7 +45,7 @@ export function originsFromLinks(
   for (const [from, to] of links) {
     if (clientTiers.has(nameOf(to))) continue;
     const caller = clients.includes(from) ? `node ${from}` : `tier ${nameOf(from)}`;
-    valueAt(neighbours, caller, () => new Set()).add(nameOf(to));
+    neighbours.getOrInsertComputed(caller, () => new Set()).add(nameOf(to));
   }
   const needsOf = (caller: string, earlier: ReadonlySet<string>): Tier['needs'] => {
     const callees = [...(neighbours.get(caller) ?? [])].filter((name) => !earlier.has(name));

@@ -4,7 +4,6 @@
  * After a hang, events get a short timeout. One that exceeds it is a hang only if it is at a line that has exceeded the whole
  * timeout before. Otherwise the interruption is premature, and `run` starts again with a longer timeout.
  */
-import { valueAt } from '../../base/collections.ts';
 import { SimulationError } from '../../base/errors.ts';
 
 /** The rule that an event breaks if it does not return. */
@@ -71,7 +70,7 @@ export class KnownHangs {
     const reported =
       places.map(({ text }) => this.loops.get(text)).find((one) => one !== undefined) ?? commonest(places);
     this.unlocated = reported === undefined ? event : undefined;
-    if (reported !== undefined) for (const { text } of places) valueAt(this.loops, text, () => reported);
+    if (reported !== undefined) for (const { text } of places) this.loops.getOrInsert(text, reported);
     return reported;
   }
 
@@ -124,7 +123,10 @@ const known = new WeakMap<object, KnownHangs>();
 
 /** Tools copy a scenario to wrap its `build`, so the key is a function that all copies have, unless the scenario is malformed. */
 export const hangsOf = (scenario: Subject): KnownHangs =>
-  valueAt(known, typeof scenario.duration === 'function' ? scenario.duration : scenario, () => new KnownHangs());
+  known.getOrInsertComputed(
+    typeof scenario.duration === 'function' ? scenario.duration : scenario,
+    () => new KnownHangs(),
+  );
 
 /** Returns the result of `run`. If that hangs at an unknown place, it is repeated to find the line. */
 export function withHangsLocated<T>(scenario: Subject, isRepeatable: boolean, run: () => T): T {

@@ -6,7 +6,6 @@
  * function's scope at its next call. The condition hands over an accessor, and is false, so the code never pauses.
  */
 import { countAtMost } from '../../base/binary-search.ts';
-import { valueAt } from '../../base/collections.ts';
 import { authorOf, type Author } from '../../base/source-line.ts';
 import { stackHere } from '../../world/host/simulated-host.ts';
 import {
@@ -70,7 +69,7 @@ export interface PrivateUse {
 /** Matches the use of a private field, and the operator if that assigns it. The call of a private method is none. */
 const PRIVATE_USE = /this\.#([\p{ID_Continue}$]+)(?![\p{ID_Continue}$(])(\s*(?:\+\+|--|[-+*/%&|?]*=(?!=)))?/gu;
 
-const MUTATOR = /^\s*\.(?:set|add|delete|clear|push|pop|shift|unshift|splice)\(/;
+const MUTATOR = /^\s*\.(?:set|getOrInsert|getOrInsertComputed|add|delete|clear|push|pop|shift|unshift|splice)\(/;
 
 /** The inspector's scripts find the exchange on `process`, and conditions on `Symbol`, because Jest gives a test its own `process`. */
 const KEY = 'orrery.closures';
@@ -183,7 +182,7 @@ export class Closures {
   /** The command line bundles a scenario with its packages. */
   private fileOf({ scriptId, lineNumber, columnNumber = 0 }: Location): string {
     if (!urls.has(scriptId)) this.startDebugging();
-    const url = valueAt(urls, scriptId, () => '');
+    const url = urls.getOrInsert(scriptId, '');
     const entry =
       url.startsWith('file:') && builtIn('node:module').findSourceMap(url)?.findEntry(lineNumber, columnNumber);
     return entry && 'originalSource' in entry ? entry.originalSource : url;

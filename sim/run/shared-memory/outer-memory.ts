@@ -3,7 +3,6 @@
  * those. The variables of packages are left out, so that their caches and id counters stay shared.
  */
 import { builtInTypeOf, factsOf } from '../../base/values/kinds.ts';
-import { valueAt } from '../../base/collections.ts';
 import { isObject } from '../../base/objects.ts';
 import { contentsOf, hasContents, setContents, type Contents } from '../../world/guards/object-contents.ts';
 import { isInstance } from '../../base/values/kinds.ts';
@@ -106,7 +105,7 @@ export class OuterMemory {
 
   private factsOf(callee: object): FunctionFacts | undefined {
     if (this.facts.size >= MAX_FUNCTIONS) return this.facts.get(callee);
-    return valueAt(this.facts, callee, () => this.closures.factsOf(callee));
+    return this.facts.getOrInsertComputed(callee, () => this.closures.factsOf(callee));
   }
 
   /** The objects of Orrery and Node, such as the world or `process`, are no memory of the system. */
@@ -183,7 +182,12 @@ export class OuterMemory {
   }
 
   private watchCalls(callee: object, location: string, names: readonly string[]): void {
-    const source = valueAt(this.sources, location, () => ({ closures: 0, calls: 0, bound: 0, stop: undefined }));
+    const source = this.sources.getOrInsertComputed(location, () => ({
+      closures: 0,
+      calls: 0,
+      bound: 0,
+      stop: undefined,
+    }));
     if (source.closures++ > 0) return;
     let known = 0;
     source.stop = this.closures.atCalls(callee, names, (name, accessor) => {

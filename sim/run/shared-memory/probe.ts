@@ -1,5 +1,4 @@
 /** Follows one run: it lists what the custom nodes do, and keeps some of their outer memory separate. */
-import { valueAt } from '../../base/collections.ts';
 import { isObject } from '../../base/objects.ts';
 import type { Micros } from '../../base/time.ts';
 import { asyncTraitsOf } from '../../world/event-loop.ts';
@@ -84,7 +83,8 @@ export class Probe implements MemoryProbe {
     if (!this.hasBegun) this.begin();
     const { current, memory, world } = this;
     const boot =
-      node?.guard && valueAt(this.boots, `${node.life} ${node.id}`, () => ({ node, life: node.life, states: 0 }));
+      node?.guard &&
+      this.boots.getOrInsertComputed(`${node.life} ${node.id}`, () => ({ node, life: node.life, states: 0 }));
     if (boot === current || this.hasEnded) return;
     if (current !== undefined && current.states++ < STATES_PER_BOOT) this.listState(current.node);
     withRealHost(() => this.outer?.tidy());

@@ -1,5 +1,4 @@
 /** Gives each boot of a node its own version of the outer memory, by exchanging the contents whenever another boot runs. */
-import { valueAt } from '../../base/collections.ts';
 import type { Contents } from '../../world/guards/object-contents.ts';
 import type { Node } from '../../world/nodes/node.ts';
 import type { Cell } from './outer-memory.ts';
@@ -52,7 +51,7 @@ export class SeparateMemory {
     if (cell.object !== undefined && this.isIgnored(cell.object)) return void this.cells.delete(cell);
     versions.writer = boot ?? versions.writer;
     versions.byBoot.set(versions.writer, (versions.loaded = cell.read()));
-    if (boot !== undefined) valueAt(this.writers, cell.variable, () => new Set()).add(boot);
+    if (boot !== undefined) this.writers.getOrInsertComputed(cell.variable, () => new Set()).add(boot);
   }
 
   /** Undoes all changes of the run. */

@@ -14,7 +14,6 @@
  * an alternative count towards k. Each drop and duplicate happens at a randomly chosen decision, and divides the bound
  * by k again.
  */
-import { valueAt } from '../../base/collections.ts';
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { RandomStream } from '../../random/stream.ts';
@@ -99,7 +98,7 @@ function chooser(random: RandomStream, rules: OrderRules, depth: number, steps: 
   };
   const priorities = new Map<number, number>();
   const priorityOf = ({ chain }: Alternative): number => {
-    return valueAt(priorities, chain, () => random.next());
+    return priorities.getOrInsertComputed(chain, () => random.next());
   };
   const highest = (alternatives: readonly Alternative[]): number => {
     let best = 0;

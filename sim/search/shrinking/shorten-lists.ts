@@ -3,7 +3,6 @@
  * the rest of a list. Each candidate is therefore a pilot run, in which a message has the fate of its counterpart in the
  * failing run: the one with the same link and name that is nearest in time. A plain run confirms the new numbers.
  */
-import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Fault } from '../../faults/core/fault.ts';
 import { schedule, type FaultSchedule } from '../../faults/core/schedule.ts';
@@ -87,7 +86,7 @@ export function shortenLists(m: ShrinkState, mostRuns: number): void {
 /** Gives each message the fate of its counterpart in `earlier`, unless that is `spared`. */
 function counterparts(earlier: readonly Sent[], spared: ReadonlySet<Sent>): Fates {
   const channels = new Map<string, Sent[]>();
-  for (const sent of earlier.toReversed()) valueAt(channels, sent.channel, () => []).push(sent);
+  for (const sent of earlier.toReversed()) channels.getOrInsert(sent.channel, []).push(sent);
   return ({ channel, at }) => {
     const ahead = channels.get(channel) ?? [];
     const distance = (place: number): Micros => Math.abs((ahead.at(place)?.at ?? Infinity) - at);

@@ -2,7 +2,6 @@
  * The two styles that decide, for each broadcast, which nodes get it when. Random delays and losses seldom give the orders that
  * quorum protocols are vulnerable to, and heavy ones stop the protocol. Responses are spared, so that it keeps making progress.
  */
-import { valueAt } from '../../base/collections.ts';
 import { ms, type Micros } from '../../base/time.ts';
 import { linkDelay, loss, reorder } from '../../faults/constructors/index.ts';
 import type { OpenList } from '../../faults/inject/live-faults.ts';
@@ -32,8 +31,8 @@ function watcherOf({ pace, seed, world }: Stage, ruleOf: (odds: RandomStream, ki
       const { from, to, name, index } = message;
       if (name === undefined) return;
       const kind = messageKind(from, name, to);
-      const rule = valueAt(rules, kind, () => ruleOf(new RandomStream(seed, kind), kind));
-      const fate = valueAt(ofStep, kind, () => rule(broadcasts.get(kind), message))(to);
+      const rule = rules.getOrInsertComputed(kind, () => ruleOf(new RandomStream(seed, kind), kind));
+      const fate = ofStep.getOrInsertComputed(kind, () => rule(broadcasts.get(kind), message))(to);
       // A stream that waits for a retransmission already delays the message. Further losses would stop it.
       if (fate !== undefined && world.network.link(from, to).backlog.length === 0) fate(from, to, index);
     },

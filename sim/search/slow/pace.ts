@@ -1,5 +1,5 @@
 /** Surveys a run without faults for what a slow world needs: its timeouts and periods, its broadcasts and its disks. */
-import { sum, valueAt } from '../../base/collections.ts';
+import { sum } from '../../base/collections.ts';
 import { ms, type Micros } from '../../base/time.ts';
 import { uncounted } from '../../run/counting-runs.ts';
 import { pilotRun, type Pilot } from '../../run/pilot.ts';
@@ -47,7 +47,7 @@ export function noteBroadcasts({ node, actions }: NodeStep, broadcasts: Map<stri
   if (sends.length < 2) return;
   const groups = new Map<string, Set<Node>>();
   for (const { name, peer } of sends)
-    if (peer) valueAt(groups, messageKind(node, name, peer), () => new Set()).add(peer);
+    if (peer) groups.getOrInsertComputed(messageKind(node, name, peer), () => new Set()).add(peer);
   for (const [kind, [...receivers]] of groups) {
     const members = [...receivers, ...(receivers[0]?.role === node.role ? [node] : [])].map(({ index }) => index);
     if (members.length < SMALLEST_GROUP) continue;
@@ -117,7 +117,7 @@ class PaceSurvey implements Pilot {
       if (verb === 'writes' && !this.writtenAt.has(node)) this.writtenAt.set(node, at);
       if (verb !== 'syncs') continue;
       const flush = at - (this.writtenAt.get(node) ?? at);
-      if (flush > 0) valueAt(this.flushes, node.role, () => []).push(flush);
+      if (flush > 0) this.flushes.getOrInsert(node.role, []).push(flush);
       this.writtenAt.delete(node);
     }
   }

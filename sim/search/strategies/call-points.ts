@@ -1,5 +1,4 @@
 /** Learns the distinct calls and file writes of programs from the steps of a run. A drill aims its faults at them. */
-import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import type { NemesisTopology } from '../../faults/nemesis/topology.ts';
 import type { Node } from '../../world/nodes/node.ts';
@@ -50,7 +49,7 @@ export class CallPoints {
     const size = moment === 'response' && typeof body === 'string' ? Math.clz32(body.length) : 0;
     const link = `${this.topology.nodes[client.index]?.group ?? client.id} ${moment === 'write' ? '' : server.id}`;
     const key = [link, verb, name, call?.detail, size].join(' ');
-    const point = valueAt(this.all, key, (): Point => ({
+    const point = this.all.getOrInsertComputed(key, (): Point => ({
       ...sighting,
       link,
       isRead: call?.access?.().writes.length === 0,
@@ -60,7 +59,7 @@ export class CallPoints {
       faults: 0,
       isRoutine: false,
     }));
-    const openedAt = call?.connection === undefined ? 0 : valueAt(this.connections, call.connection, () => at);
+    const openedAt = call?.connection === undefined ? 0 : this.connections.getOrInsert(call.connection, at);
     point.isRoutine ||= at - (moment === 'write' ? point.firstAt : openedAt) > HANDSHAKE_TIME;
     return Object.assign(point, { lastAt: at, client, server });
   }

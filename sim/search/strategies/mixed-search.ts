@@ -1,5 +1,4 @@
 /** A search under several fault profiles, which take turns. */
-import { valueAt } from '../../base/collections.ts';
 import { movesOf, type Move } from '../../faults/nemesis/moves.ts';
 import type { NemesisProfile } from '../../faults/nemesis/profile.ts';
 import type { Scenario } from '../../run/scenario.ts';
@@ -37,8 +36,7 @@ export class MixedSearch {
     const skewsClocks = profiles.some(({ families }) => families.includes('clock'));
     const singleFamilies = this.turns.single.flatMap(({ families }) => families);
     const spaceOf = (profile: NemesisProfile): SearchSpace =>
-      valueAt(
-        this.spaces,
+      this.spaces.getOrInsertComputed(
         profile,
         () => new SearchSpace(this.scenario, { ...rest, profile, skewsClocks, singleFamilies }),
       );

@@ -4,7 +4,6 @@
  *
  * It uses the moves and the arena of the reactive strategy, so the same limits apply.
  */
-import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import { duplicate, loss, reorder } from '../../faults/constructors/index.ts';
 import type { Fault } from '../../faults/core/fault.ts';
@@ -204,7 +203,7 @@ export class Storm implements Pilot {
     const share = kind.isAtRisk ? rules.shareAtRisk : rules.share * kind.weight;
     const hits = this.hits.get(kind) ?? 0;
     const move = rules.isFixed
-      ? valueAt(this.rules, kind, () => sample(new RandomStream(seed, nameOf(step, kind)), share))
+      ? this.rules.getOrInsertComputed(kind, () => sample(new RandomStream(seed, nameOf(step, kind)), share))
       : sample(this.random, share / (1 + hits));
     if (move !== false && this.inject(move, this.aimAt(step, kind), live)) this.hits.set(kind, hits + 1);
   }

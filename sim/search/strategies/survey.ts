@@ -1,5 +1,4 @@
 /** Finds out by a few runs on which nodes a wrong wall clock can matter, and how much, and whether the nodes use the web's APIs. */
-import { valueAt } from '../../base/collections.ts';
 import { s } from '../../base/time.ts';
 import { clockOffset } from '../../faults/constructors/clock.ts';
 import { schedule, type FaultSchedule } from '../../faults/core/schedule.ts';
@@ -86,8 +85,6 @@ const surveys = new WeakMap<Scenario, Map<string, Survey>>();
 
 /** `screened` is the form of the scenario that is run. */
 export const surveyOf = (scenario: Scenario, screened: Scenario, params: Params, nemesis: NemesisOf): Survey =>
-  valueAt(
-    valueAt(surveys, scenario, () => new Map()),
-    JSON.stringify(params),
-    () => survey(screened, params, nemesis),
-  );
+  surveys
+    .getOrInsertComputed(scenario, () => new Map())
+    .getOrInsertComputed(JSON.stringify(params), () => survey(screened, params, nemesis));

@@ -9,7 +9,6 @@
  *
  * A follower that stalls the majority remains a finding, and so does a backend that its load balancer keeps using.
  */
-import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Check } from '../../check/core/check.ts';
 import { withheld } from '../../check/core/not-evaluated.ts';
@@ -136,7 +135,10 @@ class PartialFailure {
         faults: this.cutOff.replacedBy(replacements, sample),
         review: (all, run) => withoutCutOffs(all, run, this.layout.nodes),
       });
-    const verdicts = valueAt(this.repeats, JSON.stringify([replacements, sample]), () => repeated()?.verdicts ?? []);
+    const verdicts = this.repeats.getOrInsertComputed(
+      JSON.stringify([replacements, sample]),
+      () => repeated()?.verdicts ?? [],
+    );
     return verdicts.find(({ check }) => check === name);
   }
 }

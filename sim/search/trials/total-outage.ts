@@ -6,7 +6,6 @@
  * A link that is too lossy or too slow to be of use counts as cut.
  * Redundancy would help against the loss of a zone or of a tier's only instance, so those remain findings.
  */
-import { valueAt } from '../../base/collections.ts';
 import { ms, type Micros } from '../../base/time.ts';
 import { isObjective } from '../../check/core/applicability.ts';
 import { withheld } from '../../check/core/not-evaluated.ts';
@@ -136,7 +135,7 @@ class Paths {
       (this.singles.has(to) && !origin.nodes.includes(from)) || !cuts.some((isCut) => isCut(from, to));
     /** Returns tiers that the node needs directly or indirectly, and cannot reach. */
     const missingAt = (tier: Tier, id: string): readonly Tier[] | undefined => {
-      const own = valueAt(known, tier, () => new Map());
+      const own = known.getOrInsertComputed(tier, () => new Map());
       if (own.has(id)) return own.get(id);
       // A cycle adds nothing.
       own.set(id, undefined);
@@ -192,8 +191,7 @@ export function withoutTotalOutages(
     const [reason] = outages.values();
     if (reason === undefined) return verdict;
     const others = run.faults.filter((fault) => !outages.has(fault));
-    const repeated = valueAt(
-      repeats,
+    const repeated = repeats.getOrInsertComputed(
       others.map(({ id }) => id).join(),
       () => run.rerun({ faults: others, checks: (declared) => declared })?.verdicts ?? [],
     );

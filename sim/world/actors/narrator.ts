@@ -5,7 +5,6 @@
  * a decision on its narrator, and must not read a clock or a random stream for a sentence.
  */
 import { partitionPoint } from '../../base/binary-search.ts';
-import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Trace } from '../../trace/trace.ts';
 import type { NodeWording } from '../../base/vocabulary.ts';
@@ -49,7 +48,7 @@ export class Narrator {
 
   /** Records a leader's progress. It replaces whatever an earlier leader committed after `from`. */
   committed(log: string, from: number, to: number): void {
-    const commits = valueAt(this.commits, log, () => []);
+    const commits = this.commits.getOrInsert(log, []);
     commits.length = partitionPoint(commits, (commit) => commit.to <= from);
     commits.push({ from, to, at: this.node.world.now });
   }

@@ -4,7 +4,6 @@
  * Globals are replaced only for the length of a run. Each function has one lasting wrapper, which calls the original outside
  * a run. A library may therefore keep a reference to it.
  */
-import { valueAt } from '../../base/collections.ts';
 import { checkRuntime } from '../../base/runtime.ts';
 import { standIns } from '../../base/stand-ins.ts';
 import type { DroppedCallbacks } from '../guards/dropped-callbacks.ts';
@@ -53,7 +52,8 @@ const modules = new Map<string, unknown>();
 
 /** Returns undefined in a browser. */
 export const nodeModule = <Name extends string>(name: Name): ModuleOf<Name> | undefined =>
-  globals.process && (valueAt(modules, name, () => globals.process?.getBuiltinModule?.(name)) as ModuleOf<Name>);
+  globals.process &&
+  (modules.getOrInsertComputed(name, () => globals.process?.getBuiltinModule?.(name)) as ModuleOf<Name>);
 
 export const originalOf = (given: HostFunction): HostFunction => Reflect.get(given, ORIGINAL) ?? given;
 
@@ -264,7 +264,7 @@ function replaceFunctions(all = ALL): Undo {
 
 /** Replaces further functions during a run, until the returned function is called. */
 export const interceptAlso = (owners: readonly Owner[]): Undo =>
-  replaceFunctions(valueAt(further, owners, () => slotsOf(owners)));
+  replaceFunctions(further.getOrInsertComputed(owners, () => slotsOf(owners)));
 
 /** Runs Orrery's own `work` in the middle of a run, with the host's real functions. */
 export function withRealHost<T>(work: () => T): T {

@@ -1,5 +1,4 @@
 /** The host's clocks, which show virtual time during a run. */
-import { valueAt } from '../../base/collections.ts';
 import { dateArguments, parseDate } from '../../base/local-functions.ts';
 import { callingStub, notConstructed, type Owner, type Replacement, type Substitute } from './functions.ts';
 
@@ -69,7 +68,7 @@ const markClass: Replacement = {
 const eventTimes = new WeakMap<object, unknown>();
 
 const timeStamp: Substitute = (host, _args, _original, event) =>
-  valueAt(eventTimes, event as object, () => host.monotonic / 1_000);
+  eventTimes.getOrInsertComputed(event as object, () => host.monotonic / 1_000);
 
 const eventClass: Replacement = {
   call: notConstructed,

@@ -2,7 +2,6 @@
  * The time and randomness that ordinary code gets during a run. A handler gets those of its node. Other code, such as `build`
  * or a check that reads a library's object, gets true time and a separate stream.
  */
-import { valueAt } from '../../base/collections.ts';
 import { sourceLine } from '../../base/source-line.ts';
 import { ms, type Micros } from '../../base/time.ts';
 import { RandomStream } from '../../random/stream.ts';
@@ -133,7 +132,7 @@ export class SimulatedHost implements Place {
   private leadOf(node: Node | undefined): Micros {
     const { now, queue, guards } = this.world;
     if (guards.isObserving) return 0;
-    const reader = valueAt(this.readers, node, newReader);
+    const reader = this.readers.getOrInsertComputed(node, newReader);
     if (reader.event !== queue.sequence) {
       reader.event = queue.sequence;
       reader.reads = 0;

@@ -1,5 +1,4 @@
 /** The marks and measures of `performance`. Each boot has its own, and none reaches the host's timeline. */
-import { valueAt } from '../../base/collections.ts';
 import { isObject } from '../../base/objects.ts';
 import { ORIGINAL } from './forwarders.ts';
 import type { HostFunction, Owner, Replacement, Substitute } from './functions.ts';
@@ -19,8 +18,8 @@ const marksOfLoading = new Set<unknown>();
 
 function entriesOf(host: SimulatedHost): Entry[] {
   const { node } = host;
-  const boots = valueAt(timelines, host, () => new Map<string, Entry[]>());
-  return valueAt(boots, `${node?.life} ${node?.id}`, () => []);
+  const boots = timelines.getOrInsertComputed(host, () => new Map<string, Entry[]>());
+  return boots.getOrInsert(`${node?.life} ${node?.id}`, []);
 }
 
 /** Moves the entry that the host has just created to the boot's timeline. `clear` names the method that removes it. */

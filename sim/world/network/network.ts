@@ -11,7 +11,6 @@
  * calls fail with `reset`. Alternatively, each call can have its own connection (pooled-connections.ts).
  * Simplifications: there is no handshake or window, and acknowledgements are free.
  */
-import { valueAt } from '../../base/collections.ts';
 import { NEVER, type Micros } from '../../base/time.ts';
 import { KeyedRandom } from '../../random/keyed-random.ts';
 import { PairKeys } from '../../random/pair-keys.ts';
@@ -182,7 +181,7 @@ export class Network {
   stream(from: Node, to: Node): Link {
     const usual = this.link(from, to);
     if (usual.law.transport === 'stream') return usual;
-    return valueAt(from.links, ~to.index, () => {
+    return from.links.getOrInsertComputed(~to.index, () => {
       const link = new Link(this.world.seed, from, to, { ...usual.law, transport: 'stream', plain: false });
       this.links.push(link);
       return link;

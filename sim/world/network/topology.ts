@@ -5,7 +5,6 @@
  * those for the specific pair. The default latencies are typical of current data centres: a median of 250 µs within a
  * zone, 800 µs between zones and 40 ms between regions, each log-normal with a light tail.
  */
-import { valueAt } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { numberWithin } from '../../base/numbers.ts';
 import { oneOf } from '../../base/one-of.ts';
@@ -221,8 +220,9 @@ export class Topology {
       );
     }
     if (this.hasStreams) return;
-    if (resetOnCrash === true) valueAt(this.ofStreams, 'links.resetOnCrash', () => new Error('a setting'));
-    if (connections !== undefined) valueAt(this.ofStreams, 'links.connections', () => new Error('a setting'));
+    if (resetOnCrash === true) this.ofStreams.getOrInsertComputed('links.resetOnCrash', () => new Error('a setting'));
+    if (connections !== undefined)
+      this.ofStreams.getOrInsertComputed('links.connections', () => new Error('a setting'));
   }
 
   /** The connections of async nodes are streams on any link. */

@@ -2,7 +2,6 @@
  * Reports what each node does in each event, by name: what it receives, sends, writes and so on. Reactive search aims
  * faults at these steps. Watching never changes a run.
  */
-import { valueAt } from '../../base/collections.ts';
 import type { Micros } from '../../base/time.ts';
 import type { CallOp, Response } from '../calls/call.ts';
 import { EventKind } from '../event-kind.ts';
@@ -128,7 +127,7 @@ export class StepWatcher {
    */
   noteTimer(node: Node, length: Micros): void {
     if (length < SHORTEST_TIMER || !Number.isFinite(length)) return;
-    const known = valueAt(this.timers, node, (): Micros[] => []);
+    const known = this.timers.getOrInsert(node, []);
     if (!known.some((one) => Math.abs(one - length) < length / 4)) known.push(length);
   }
 

@@ -201,6 +201,14 @@ const MAP_METHODS: Record<string | symbol, Method> = {
     const tracked = trackedOf(this);
     return tracked.tracker.view((tracked.raw as Map<unknown, unknown>).get(key), tracked, key);
   },
+  getOrInsert(key, value) {
+    return (this as Map<unknown, unknown>).getOrInsertComputed(key, () => value);
+  },
+  getOrInsertComputed(key, create) {
+    const map = this as Map<unknown, unknown>;
+    if (!map.has(key)) map.set(key, (create as Method)(key));
+    return map.get(key);
+  },
   *values() {
     for (const [, value] of entriesOf.call(this)) yield value;
   },
