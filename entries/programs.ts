@@ -60,7 +60,7 @@ export type { ProgramProtocol, ProgramState } from '../programs/os/machine/state
 export type { DnsChange, DnsNameOptions } from '../programs/os/network/options.ts';
 export type { Segment, SegmentKind } from '../programs/os/network/segment.ts';
 export { envFile, type EnvFile } from '../programs/secrets/env-file.ts';
-export { runFile, type RunFileOptions } from '../programs/run-file.ts';
+export { runFile, type RunFileOptions } from './run-file.ts';
 export { assertHolds, type AssertHoldsOptions } from './assert-holds.ts';
 export { NODE_FLAGS } from '../programs/node/realm/internals.ts';
 export { inOwnTurn } from '../sim/index.ts';

@@ -17,6 +17,7 @@ const ASSERT = 'programs/assert/index.ts';
 /** It shares no chunk, so that it adds no file to the start of other entry points. */
 const HASHING = 'programs/os/passwords/hash-thread.ts';
 /** It runs on a thread beside a test, and needs no engine. */
+const SAMPLER = 'sim/run/hangs/sampler-thread.ts';
 const SEARCH_RELAY = 'entries/search-relay.ts';
 /** The Jest preset loads it before each test file, so it shares no chunk either. */
 const JEST_SET_UP = 'testing/jest/set-up.ts';
@@ -221,6 +222,7 @@ export async function buildEngine(folder) {
     build({ ...shared, entryPoints: [EXECUTABLE], metafile: true }),
     build({ ...commonJs, entryPoints: [THREAD, JEST_SET_UP] }),
     build({ ...shared, entryPoints: [SEARCH_RELAY] }),
+    build({ ...shared, entryPoints: [SAMPLER] }),
     build({ ...shared, entryPoints: [ASSERT] }),
     build({ ...commonJs, entryPoints: [ASSERT] }),
     buildCommonJs({ ...shared, entryPoints: PUBLIC, plugins: [native] }),

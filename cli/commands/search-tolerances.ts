@@ -17,7 +17,7 @@ import { ToleranceSearch } from '../../sim/search/tolerances.ts';
 import type { SearchArguments } from '../args/search-options.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { LostWorker } from '../host/watchdog.ts';
+import { exitIfLost } from '../host/lost-runs.ts';
 import { knownSetting, settingOf } from '../search/base/search-task.ts';
 import { handleSignals } from '../search/coordinator/interruptible.ts';
 import { withProgress } from '../search/coordinator/progress.ts';
@@ -93,7 +93,7 @@ export async function measureTolerances(
     if (broken) throw broken.error;
     return run.interrupted ? ExitCode.interrupted : exitCode;
   } catch (error) {
-    throw error instanceof LostWorker ? error.toExit(scenario.name) : error;
+    throw exitIfLost(error, scenario.name);
   } finally {
     restoreSignals?.();
     await pool.end();

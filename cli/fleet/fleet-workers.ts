@@ -18,7 +18,7 @@ import {
 } from '../search/base/search-task.ts';
 import type { Observed } from '../../harness/search/run-observer.ts';
 import type { InvestigationRequest } from '../../sim/search/tasks.ts';
-import { LostWorker, type TimeoutSource } from '../host/watchdog.ts';
+import { LostWorker, type TimeoutSource } from '../../harness/threads/watchdog.ts';
 import type { Workers } from '../search/base/workers.ts';
 import type { Announcer } from './announcer.ts';
 import { CodeVerifier } from './code-verifier.ts';

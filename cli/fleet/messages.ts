@@ -5,7 +5,7 @@ import { recordOf } from '../../sim/base/record-schema.ts';
 import { proofName, type ExperimentRequest } from '../../sim/search/results/experiment-log.ts';
 import { conditionsOf } from '../../sim/base/run-seed.ts';
 import { isRunSeed, SEARCH_STRATEGIES, type EffectiveStrategy } from '../../sim/search/strategies/strategy.ts';
-import { LOSS_CODES, type LossCode } from '../host/watchdog.ts';
+import { LOSS_CODES, type LossCode } from '../../harness/threads/watchdog.ts';
 import type { Repeated } from '../search/base/double-run.ts';
 import {
   code,
@@ -282,3 +282,6 @@ function isWhole({ outcomes }: Schedules, indices: readonly number[], { seed, st
 
 /** The failure reason of a task that a worker hands back because it is shutting down. */
 export const HANDED_BACK = 'the worker leaves';
+
+/** The progress of a task whose worker is still alive, although its lock may have expired. */
+export const SURVIVED = 1;

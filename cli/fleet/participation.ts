@@ -1,15 +1,16 @@
 /** A worker's involvement in one search: it takes tasks, runs them on local threads and returns the results. */
-import type { Worker } from 'bullmq';
+import type { Job, Worker } from 'bullmq';
 import { Exit } from '../host/exit-codes.ts';
 import { SearchPool } from '../search/coordinator/search-pool.ts';
 import type { SearchSetting } from '../search/base/search-task.ts';
-import { LostWorker } from '../host/watchdog.ts';
+import { LostWorker } from '../../harness/threads/watchdog.ts';
 import type { Broker, JobPayload } from './broker.ts';
 import {
   HANDED_BACK,
   signatureContext,
   queueOf,
   readTask,
+  SURVIVED,
   type TaskResponse,
   type FleetTask,
   type Result,
@@ -36,6 +37,9 @@ const DEATHS = 10;
 /** The long-polling timeout for tasks, in seconds. */
 const WAIT_S = 2;
 
+/** BullMQ counts a lost lock as a stall, like the death of a worker. Reporting progress needs no lock. */
+const markSurvived = (job: Job): void => void job.updateProgress(SURVIVED).catch(() => undefined);
+
 interface Threads {
   readonly pool: SearchPool;
   /** The number of tasks in progress. */
@@ -45,6 +49,8 @@ interface Threads {
 export class Participation {
   private readonly options: ParticipationOptions;
   private readonly worker: Worker<JobPayload, string>;
+  /** The jobs in progress. This worker can have one several times, if it has lost its lock. */
+  private readonly jobs = new Set<Job>();
   private threads: Threads;
   private isLeaving = false;
 
@@ -52,12 +58,15 @@ export class Participation {
     const { broker, search, threads } = options;
     this.options = options;
     this.threads = this.begin(threads);
-    this.worker = broker.worker(queueOf(search), ({ id = '', data }) => this.answer(id, data), {
+    this.worker = broker.worker(queueOf(search), (job) => this.process(job), {
       concurrency: threads,
       lockDuration: LOCK_MS,
       stalledInterval: LOCK_MS / 2,
       maxStalledCount: DEATHS,
       drainDelay: WAIT_S,
+    });
+    this.worker.on('lockRenewalFailed', (ids) => {
+      for (const job of this.jobs) if (ids.includes(job.id ?? '')) markSurvived(job);
     });
   }
 
@@ -86,6 +95,18 @@ export class Participation {
 
   private endIfIdle(threads: Threads): void {
     if (threads !== this.threads && threads.busy === 0) void threads.pool.end();
+  }
+
+  private async process(job: Job<JobPayload, string>): Promise<string> {
+    const began = performance.now();
+    this.jobs.add(job);
+    try {
+      return await this.answer(job.id ?? '', job.data);
+    } finally {
+      this.jobs.delete(job);
+      // The lock may have expired since its last renewal.
+      if (performance.now() - began > LOCK_MS / 2) markSurvived(job);
+    }
   }
 
   private async answer(id: string, { sealed }: JobPayload): Promise<string> {

@@ -2,13 +2,14 @@
  * The coordinator's queue of tasks for one search. Tasks without a valid result are sent again, so the search survives
  * the broker losing its data, and an invalid result only costs time.
  */
-import type { Queue, QueueEvents } from 'bullmq';
+import type { Job, Queue, QueueEvents } from 'bullmq';
 import type { Broker, JobPayload } from './broker.ts';
 import {
   HANDED_BACK,
   signatureContext,
   queueOf,
   readResponse,
+  SURVIVED,
   type TaskResponse,
   type FleetTask,
   type Seeding,
@@ -65,7 +66,8 @@ export class TaskQueue {
     this.queue = broker.queue(queueOf(search));
     this.events = broker.events(queueOf(search));
     this.events.on('completed', ({ jobId, returnvalue }) => this.take(jobId, returnvalue));
-    this.events.on('failed', ({ jobId, failedReason }) => this.fail(jobId, failedReason));
+    // The next poll retries after an error.
+    this.events.on('failed', ({ jobId }) => void this.lookFor(jobId).catch(() => undefined));
     this.timer = setInterval(() => void this.look(), LOOK_MS);
   }
 
@@ -126,13 +128,13 @@ export class TaskQueue {
 
   /**
    * Handles a task that the broker has given up on. This is a finding only if its workers crashed, not if they shut
-   * down gracefully.
+   * down gracefully or lost their locks, as on a slow network.
    */
-  private fail(id: string, reason: string): void {
+  private fail(id: string, { failedReason, progress }: Job): void {
     const one = this.open.get(id);
     if (one === undefined) return;
     this.open.delete(id);
-    if (reason === HANDED_BACK) this.send(one);
+    if (failedReason === HANDED_BACK || progress === SURVIVED) this.send(one);
     else one.fail(new PoisonTask('ended the process of every worker that ran it'));
   }
 
@@ -143,7 +145,7 @@ export class TaskQueue {
     const now = performance.now();
     const late = [...this.open].filter(([, { asked }]) => now - asked > LOOK_MS);
     try {
-      await Promise.all(late.map(([id, one]) => this.lookFor(id, one)));
+      await Promise.all(late.map(([id]) => this.lookFor(id)));
     } catch {
       // The next poll retries.
     } finally {
@@ -151,14 +153,15 @@ export class TaskQueue {
     }
   }
 
-  private async lookFor(id: string, one: Open): Promise<void> {
+  private async lookFor(id: string): Promise<void> {
     const job = await this.queue.getJob(id);
-    if (!this.open.has(id)) return;
+    const one = this.open.get(id);
+    if (one === undefined) return;
     if (job === undefined) return this.add(id, one);
     if (job.finishedOn === undefined) return;
     // Only the state shows the outcome: a completed job keeps the `failedReason` of an earlier attempt.
     const state = await job.getState();
     if (state === 'completed') this.take(id, job.returnvalue);
-    else if (state === 'failed') this.fail(id, job.failedReason);
+    else if (state === 'failed') this.fail(id, job);
   }
 }

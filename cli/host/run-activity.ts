@@ -5,12 +5,11 @@ import { exemptWith } from '../../programs/os/base/untimed.ts';
 import { activityListeners, type ActivityListener, type RunningProgram } from '../../programs/os/base/activity.ts';
 import { s, World, type Scenario } from '../../sim/internal.ts';
 import { instantText } from '../../sim/base/time.ts';
-import { disableDefaultHangGuard } from '../../sim/run/hangs/timeout.ts';
 import { EventKind } from '../../sim/world/event-kind.ts';
 import { runningLoader } from '../boot/running-loader.ts';
 import { hasNodeFlags } from './run-thread.ts';
-import { SAMPLE, type Sample } from './thread-location.ts';
-import { Heartbeat } from './watchdog.ts';
+import { SAMPLE, type Sample } from '../../harness/threads/thread-location.ts';
+import { Heartbeat } from '../../harness/threads/watchdog.ts';
 
 let pulse: Heartbeat;
 let world: World | undefined;
@@ -123,7 +122,6 @@ function deferWebSocket(): void {
 /** Answers each task with the result of `work`. The buffers that it adds to `transfer` are moved instead of copied. */
 export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: Transferable[]) => Promise<unknown>): void {
   Object.defineProperty(globalThis, Symbol.for(SAMPLE), { value: sample });
-  disableDefaultHangGuard();
   // Programs get copies of the host's own globals.
   if (!hasNodeFlags()) deferWebSocket();
   exemptWith((slow) => pulse.paused(slow));

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { runningLoader } from '../boot/running-loader.ts';
+import { THREAD_STACK } from '../../harness/threads/stack-size.ts';
 import { inPackage } from '../../harness/host/package-paths.ts';
 
 /** The `workerData` of a thread that will run a YAML design. */
@@ -17,15 +18,12 @@ export const FOR_DESIGN = 'design';
  */
 const YOUNG_GENERATION = 48;
 
-/** Gives a worker the stack of Node's main thread, 984 KB, so that recursion has one limit. Node reserves 192 KB more. */
-const STACK = { stackSizeMb: (984 + 192) / 1_024 };
-
 /** Whether the process has been started with the flags that programs need. */
 export const hasNodeFlags = (): boolean => process.execArgv.includes('--expose-internals');
 
 /** Starts a thread that loads its modules as this one does. */
 export function startThread(entry: string, given: WorkerOptions = {}): Worker {
-  const options = { resourceLimits: STACK, ...given };
+  const options = { resourceLimits: THREAD_STACK, ...given };
   const loader = runningLoader();
   if (loader === undefined) return new Worker(pathToFileURL(inPackage(`dist/cli/${entry}.js`)), options);
   const argv = [inPackage('dist'), loader.command, `cli/${entry}.js`];
@@ -36,7 +34,7 @@ export function startThread(entry: string, given: WorkerOptions = {}): Worker {
 export const startDesignThread = (): Worker =>
   startThread('run/run-worker', {
     workerData: FOR_DESIGN,
-    resourceLimits: { ...STACK, maxYoungGenerationSizeMb: YOUNG_GENERATION },
+    resourceLimits: { ...THREAD_STACK, maxYoungGenerationSizeMb: YOUNG_GENERATION },
   });
 
 /**
@@ -46,7 +44,7 @@ export const startDesignThread = (): Worker =>
 export function startProgramsThread(entry: string): Worker {
   if (getHeapStatistics().heap_size_limit < 2 ** 31) return startThread(entry);
   setFlagsFromString('--initial-old-space-size=256');
-  return startThread(entry, { resourceLimits: { ...STACK, maxYoungGenerationSizeMb: 192 } });
+  return startThread(entry, { resourceLimits: { ...THREAD_STACK, maxYoungGenerationSizeMb: 192 } });
 }
 
 let early: Worker | undefined;

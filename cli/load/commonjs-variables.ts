@@ -3,6 +3,7 @@
  * WebAssembly find their files with these.
  */
 import { posix } from 'node:path';
+import { replaceByFile } from '../../sim/async/bundling.ts';
 import { declareFiles, FILES, PATH } from './placeholders.ts';
 
 /** esbuild's `define` option. It replaces only the variables that a file has not declared. */
@@ -12,20 +13,15 @@ export const COMMONJS_VARIABLES = { __dirname: 'orrery$dirname', __filename: 'or
 const REQUIRE_HELPER = /^var __require = /m;
 const USES = /orrery\$(?:dirname|filename)|(?<![.\w$])__require(?=\(|\.resolve\b)/g;
 
-/** `inputs` are the bundle's files. esbuild starts the code of each with a comment that names it. No line moves. */
+/** `inputs` are the bundle's files. */
 export function withCommonJsVariables(bundle: string, inputs: ReadonlySet<string>): string {
   const hasRequire = REQUIRE_HELPER.test(bundle);
   if (!hasRequire && !bundle.includes('orrery$')) return bundle;
-  let file: string | undefined;
-  const valueOf = (name: string): string => {
-    if (file === undefined || (name === '__require' && !hasRequire)) return name;
+  const valueOf = (name: string, file: string): string => {
+    if (name === '__require' && !hasRequire) return name;
     const path = JSON.stringify(PATH + (name === COMMONJS_VARIABLES.__dirname ? posix.dirname(file) : file));
     return name === '__require' ? `${FILES}.requireIn(${path})` : path;
   };
-  const lines = bundle.split('\n').map((line) => {
-    if (line.startsWith('// ') && inputs.has(line.slice(3))) file = line.slice(3);
-    return line.replace(USES, valueOf);
-  });
-  const code = lines.join('\n');
+  const code = replaceByFile(bundle, inputs, USES, valueOf);
   return code.includes(FILES) ? code.replace(/^(#!.*\n)?/, (hashbang) => hashbang + declareFiles(FILES)) : code;
 }

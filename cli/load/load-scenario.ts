@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
+import { bundleOptions, firstProblem } from '../../sim/async/bundling.ts';
 import { matchesWildcards } from '../../sim/base/text.ts';
 import { ConfigError, textDigest, type Scenario } from '../../sim/internal.ts';
 import { digestedText } from '../../sim/migration/index.ts';
@@ -268,23 +269,16 @@ async function bundleOf(
   const esbuild = bundler();
   try {
     const built = await esbuild.build({
-      // File names in the bundle are relative to this folder.
-      absWorkingDir: dirname(file),
+      ...bundleOptions(dirname(file)),
       ...(contents === undefined
         ? { entryPoints: [file] }
         : { stdin: { contents, loader: 'ts', resolveDir: dirname(file) }, tsconfigRaw: {} }),
-      bundle: true,
-      write: false,
-      metafile: true,
       format: 'esm',
       platform: 'neutral',
       conditions: ['node', 'module-sync'],
       mainFields: ['module', 'main'],
-      target: 'node26',
-      logLevel: 'silent',
       // The source map lets errors point to the line in the user's file.
       sourcemap: 'inline',
-      sourcesContent: false,
       outfile: join(dirname(file), 'scenario.mjs'),
       sourceRoot: pathToFileURL(`${dirname(file)}/`).href,
       define: contents === undefined ? { ...IMPORT_META, ...COMMONJS_VARIABLES } : OWN_FOLDER,
@@ -297,13 +291,9 @@ async function bundleOf(
     // esbuild appends the attributes of an import to its path.
     return { bundle, inputs: paths.map((path) => resolve(dirname(file), path.replace(/ with \{.*\}$/, ''))) };
   } catch (error) {
-    const [first] =
-      (error as { errors?: { text: string; location?: { file: string; line: number; column: number } | null }[] })
-        .errors ?? [];
-    const at = first?.location;
-    if (at) noteUsedFiles([resolve(dirname(file), at.file)]);
-    const place = at ? `${resolve(dirname(file), at.file)}:${at.line}:${at.column + 1}` : file;
-    throw new Exit(ExitCode.usage, `${place}: ${withModuleAdvice(first?.text ?? (error as Error).message)}`);
+    const { path, place, text } = firstProblem(error, file);
+    noteUsedFiles([path]);
+    throw new Exit(ExitCode.usage, `${place}: ${withModuleAdvice(text)}`);
   }
 }
 

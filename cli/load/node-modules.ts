@@ -65,8 +65,6 @@ export const isMissingFunction = ({ id, text }: Message): boolean =>
 
 /** Adds the remedy to an error of esbuild about a module that a scenario cannot use. */
 export function withModuleAdvice(message: string): string {
-  if (message.startsWith('No loader is configured for ".node" files'))
-    return `${message}: a scenario cannot bundle a native addon; use the package's JavaScript or WebAssembly build`;
   const [, name = ''] = /^Could not resolve "(.+)"/.exec(message) ?? [];
   if (!isBuiltin(name) && !message.includes('"data-files:')) return message;
   return `${message}: a scenario can use only Node's modules without I/O, and readFileSync, readdirSync and existsSync of fs; ${AS_PROGRAM}`;

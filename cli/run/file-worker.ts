@@ -1,9 +1,10 @@
-/** A worker thread that runs one scenario file repeatedly, for tests. See programs/run-file.ts. */
-import { parentPort, workerData } from 'node:worker_threads';
+/** A worker thread that runs one scenario file repeatedly, for tests. See entries/run-file.ts. */
+import { workerData } from 'node:worker_threads';
 import { inOwnTurn } from '../../sim/async/own-turn.ts';
-import type { FileAnswer, RunFileOptions } from '../../programs/run-file.ts';
+import type { FileAnswer, RunFileOptions } from '../../entries/run-file.ts';
 import { ConfigError, run } from '../../sim/index.ts';
 import { messageOf } from '../../harness/host/error-location.ts';
+import { serve, watched } from '../host/run-activity.ts';
 import { loadFile } from '../load/load-scenario.ts';
 
 const loading = loadFile(workerData as string);
@@ -18,13 +19,11 @@ async function answerTo({ scenario: name, seed, ...options }: RunFileOptions): P
       const names = loaded.map(({ scenario }) => scenario.name).join(', ');
       throw new ConfigError('scenario', name, `one of ${names}`);
     }
-    return { result: await inOwnTurn(() => run(one.scenario, { ...options, seed: seed ?? one.scenario.seed })) };
+    const scenario = watched(one.scenario, { hasMilestones: true });
+    return { result: await inOwnTurn(() => run(scenario, { ...options, seed: seed ?? scenario.seed })) };
   } catch (error) {
     return { error: messageOf(error as Error) };
   }
 }
 
-let last: Promise<void> = Promise.resolve();
-parentPort?.on('message', (options: RunFileOptions) => {
-  last = last.then(async () => parentPort?.postMessage(await answerTo(options)));
-});
+serve(answerTo);

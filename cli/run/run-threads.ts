@@ -4,9 +4,10 @@ import { SimulationError, ConfigError } from '../../sim/index.ts';
 import { writeAtomically } from '../../harness/host/files.ts';
 import { runThread } from '../host/run-thread.ts';
 import { isDebugged } from '../../harness/host/debugger.ts';
-import { TaskQueue } from '../host/task-queue.ts';
-import { LostWorker } from '../host/watchdog.ts';
-import { WatchedThread } from '../host/watched-thread.ts';
+import { exitIfLost, lossText } from '../host/lost-runs.ts';
+import { ThreadPool } from '../../harness/threads/thread-pool.ts';
+import { LostWorker } from '../../harness/threads/watchdog.ts';
+import { WatchedThread } from '../../harness/threads/watched-thread.ts';
 import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import type { Write } from './run-one.ts';
 import {
@@ -28,8 +29,7 @@ export type Delivery<J extends Job> = (write: Write) => Promise<ResultOf<J>>;
 /** The time for which an interruption waits until a run's code yields, in milliseconds. */
 const YIELD_MS = 3_000;
 
-/** The lanes that have a job. */
-const busy = new Set<Lane>();
+const busy = new Set<RunningJob>();
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
@@ -40,7 +40,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 export function onInterruption(interrupt: (partial: readonly string[]) => unknown): () => Promise<void> {
   let interrupted: Promise<unknown> | undefined;
   const onSignal = (): void => {
-    interrupted ??= Promise.all([...busy].map((lane) => lane.interrupt())).then((all) => interrupt(all.flat()));
+    interrupted ??= Promise.all([...busy].map((job) => job.interrupt())).then((all) => interrupt(all.flat()));
   };
   for (const signal of SIGNALS) process.on(signal, onSignal);
   return async () => {
@@ -62,60 +62,32 @@ const errorFrom = (error: NonNullable<RunResponse['error']>): Error =>
     ? new SimulationError(error.rule, error.message)
     : Object.assign(new ConfigError(error.field, error.value, error.expected), { message: error.message });
 
-/** A thread that is replaced when a run has ended it. */
-class Lane {
-  #thread = new WatchedThread(runThread());
-  #name = '';
+const newThread = (): WatchedThread => new WatchedThread(runThread());
+
+/** A job on its thread, with what the worker has said about it so far. */
+class RunningJob {
   /** The worker's description of the run in which it was halted. */
-  #partial: readonly string[] = [];
+  partial: readonly string[] = [];
+  /** Whether the run has ended, and only its report is missing. */
+  isRecording = false;
+  readonly #thread: WatchedThread;
+  readonly #task: RunTask;
   #isInterrupted = false;
-  readonly #progress: JobContext['progress'];
 
-  constructor(progress?: JobContext['progress']) {
-    this.#progress = progress;
-  }
-
-  async run<J extends Job>(job: J, subject: SubjectOf<J>, plan: PlanOf<J>, nth = 0): Promise<Delivery<J>> {
-    if (this.#thread.isDead) this.#thread = new WatchedThread(runThread());
-    const task: RunTask = { ...sourceOf(subject), job, plan, nth };
-    this.#name = task.name;
-    this.#partial = [];
-    let isRecording = false;
-    this.#thread.onNote = (note: RunNote): void => {
-      if ('partial' in note) this.#partial = note.partial;
-      else if ('progress' in note) this.#progress?.(note.progress);
-      else isRecording = true;
+  constructor(thread: WatchedThread, task: RunTask, progress: JobContext['progress']) {
+    this.#thread = thread;
+    this.#task = task;
+    thread.onNote = (note: RunNote): void => {
+      if ('partial' in note) this.partial = note.partial;
+      else if ('progress' in note) progress?.(note.progress);
+      else this.isRecording = true;
     };
-    try {
-      const { result, error, files, printed } = await this.#response(task);
-      return async (write) => {
-        for (const [stream, text] of printed) process[stream].write(text);
-        for (const [path, text] of files) write(path, text);
-        if (error !== undefined) throw errorFrom(error);
-        return result as ResultOf<J>;
-      };
-    } catch (error) {
-      if (error instanceof LostWorker) {
-        // Ending the thread delivers its last note.
-        await this.end();
-        const reportError = `a run for it ${error.message}${error.advice}`;
-        if (isRecording) return this.run<J>(job, subject, { ...plan, reportError } as PlanOf<J>, nth);
-        const partial = this.#partial;
-        return async () => {
-          for (const line of partial) process.stderr.write(`${line}\n`);
-          // The entry of a run names its scenario, and a comparison has two.
-          throw error.toExit(job === 'run' || job === 'compare' ? undefined : task.name);
-        };
-      }
-      // The result or the error cannot cross threads, or the host cannot start one.
-      return (write) => perform(job, subject, plan, { write, progress: this.#progress });
-    }
   }
 
-  async #response(task: RunTask): Promise<RunResponse> {
+  async response(): Promise<RunResponse> {
     busy.add(this);
     try {
-      return await this.#thread.run<RunResponse>(task, () => task.plan.limit);
+      return await this.#thread.run<RunResponse>(this.#task, () => this.#task.plan.limit);
     } finally {
       busy.delete(this);
       if (this.#isInterrupted) await new Promise(() => undefined);
@@ -125,13 +97,54 @@ class Lane {
   async interrupt(): Promise<readonly string[]> {
     this.#isInterrupted = true;
     const place = await this.#thread.interrupt(YIELD_MS);
-    return this.#partial.length > 0 || !place ? this.#partial : [printable(`? ${this.#name}  stopped${place}`)];
-  }
-
-  end(): Promise<void> {
-    return this.#thread.end();
+    return this.partial.length > 0 || !place ? this.partial : [printable(`? ${this.#task.name}  stopped${place}`)];
   }
 }
+
+interface JobRequest<J extends Job> {
+  readonly job: J;
+  readonly plan: PlanOf<J>;
+  readonly group?: string;
+  readonly progress?: JobContext['progress'];
+  /** Called when a thread takes the job. `nth` tells apart the scenarios of a file that have the same name. */
+  readonly prepare: () => Promise<{ readonly one: SubjectOf<J>; readonly nth: number }>;
+}
+
+async function runJob<J extends Job>(pool: ThreadPool, request: JobRequest<J>, isUrgent = false): Promise<Delivery<J>> {
+  const { job, plan, group, progress, prepare } = request;
+  const attempt = async (thread: WatchedThread): Promise<Delivery<J> | LostWorker> => {
+    const { one, nth } = await prepare();
+    const task: RunTask = { ...sourceOf(one), job, plan, nth };
+    const running = new RunningJob(thread, task, progress);
+    try {
+      return deliveryOf(await running.response());
+    } catch (error) {
+      // The result or the error cannot cross threads, or the host cannot start one.
+      if (!(error instanceof LostWorker)) return (write) => perform(job, one, plan, { write, progress });
+      // Ending the thread delivers its last note.
+      await thread.end();
+      if (running.isRecording) return error;
+      return async () => {
+        for (const line of running.partial) process.stderr.write(`${line}\n`);
+        // The entry of a run names its scenario, and a comparison has two.
+        throw exitIfLost(error, job === 'run' || job === 'compare' ? undefined : task.name);
+      };
+    }
+  };
+  const outcome = await pool.use(attempt, { group, isUrgent });
+  if (!(outcome instanceof LostWorker)) return outcome;
+  const reportError = `a run for it ${lossText(outcome)}`;
+  return runJob<J>(pool, { ...request, plan: { ...plan, reportError } as PlanOf<J> }, true);
+}
+
+const deliveryOf =
+  <J extends Job>({ result, error, files, printed }: RunResponse): Delivery<J> =>
+  async (write) => {
+    for (const [stream, text] of printed) process[stream].write(text);
+    for (const [path, text] of files) write(path, text);
+    if (error !== undefined) throw errorFrom(error);
+    return result as ResultOf<J>;
+  };
 
 type Execute = <J extends Job>(job: J, subject: SubjectOf<J>, plan: PlanOf<J>) => Promise<ResultOf<J>>;
 
@@ -146,32 +159,12 @@ export async function withThreads<T>(
   work: (execute: Execute) => Promise<T>,
 ): Promise<T> {
   if (isDebugged()) return work((job, subject, plan) => perform(job, subject, plan, { write: writeAtomically }));
-  const lanes: Lane[] = [];
-  const idle: Lane[] = [];
-  const waiting: ((lane: Lane) => void)[] = [];
+  const pool = new ThreadPool(count, newThread);
   let hasEnded = false;
-  const acquire = (): Lane | Promise<Lane> => {
-    if (idle.length > 0 || lanes.length === count)
-      return idle.pop() ?? new Promise((resolve) => void waiting.push(resolve));
-    const lane = new Lane(progress);
-    lanes.push(lane);
-    return lane;
-  };
-  const onLane: Execute = async <J extends Job>(
-    job: J,
-    subject: SubjectOf<J>,
-    plan: PlanOf<J>,
-  ): Promise<ResultOf<J>> => {
-    const lane = await acquire();
-    const deliver = await lane.run(job, subject, plan);
+  const onThread = async <J extends Job>(job: J, one: SubjectOf<J>, plan: PlanOf<J>): Promise<ResultOf<J>> => {
+    const deliver = await runJob<J>(pool, { job, plan, progress, prepare: async () => ({ one, nth: 0 }) });
     if (hasEnded) throw new Error('the job was cancelled');
-    const result = deliver(writeAtomically);
-    // After an error, the waiting jobs do not start.
-    await result;
-    const next = waiting.shift();
-    if (next === undefined) idle.push(lane);
-    else next(lane);
-    return result;
+    return deliver(writeAtomically);
   };
   let restore: (() => Promise<void>) | undefined;
   const interruption = new Promise<never>((_, reject) => {
@@ -180,11 +173,11 @@ export async function withThreads<T>(
     );
   });
   try {
-    return await Promise.race([work(onLane), interruption]);
+    return await Promise.race([work(onThread), interruption]);
   } finally {
     hasEnded = true;
     progress?.('');
-    await Promise.all(lanes.map((lane) => lane.end()));
+    await pool.end();
     await restore?.();
   }
 }
@@ -208,26 +201,16 @@ export interface Threads {
 
 /** Yields the results in scenario order, each as soon as it and all earlier ones are ready. */
 export async function* resultsInOrder({ count, groups, plan, scenarioAt }: Threads): AsyncGenerator<Delivery<'run'>> {
-  const settle = new Map<number, (result: Delivery<'run'>) => void>();
-  const results = groups.map((_, i) => new Promise<Delivery<'run'>>((resolve) => void settle.set(i, resolve)));
-  const queue = new TaskQueue(groups);
-  const lanes = groups.slice(0, count).map(() => new Lane());
-  const work = async (lane: Lane, index: number): Promise<void> => {
-    for (let i = queue.take(index); i !== undefined; i = queue.take(index)) {
-      const result = await scenarioAt(i).then(
-        ({ one, nth }) => lane.run('run', one, plan, nth),
-        (error: Error) => () => Promise.reject(error),
-      );
-      settle.get(i)?.(result);
-      settle.delete(i);
-    }
-  };
-  for (const [index, lane] of lanes.entries()) void work(lane, index);
+  const pool = new ThreadPool(count, newThread);
+  const results = groups.map((group, i) =>
+    runJob(pool, { job: 'run', plan, group, prepare: () => scenarioAt(i) }).catch(
+      (error: Error) => () => Promise.reject(error),
+    ),
+  );
   try {
     // Results contain whole reports, so each one is released after use.
     for (let next = results.shift(); next !== undefined; next = results.shift()) yield await next;
   } finally {
-    queue.clear();
-    await Promise.all(lanes.map((lane) => lane.end()));
+    await pool.end();
   }
 }

@@ -8,6 +8,7 @@ import type { LoadedScenario } from '../../harness/load/loaded-scenario.ts';
 import type { Write } from './run-one.ts';
 import { postNote, serve, watched } from '../host/run-activity.ts';
 import { SimulationError, ConfigError } from '../../sim/index.ts';
+import { disableDefaultHangGuard } from '../../sim/run/hangs/timeout.ts';
 import { messageOf } from '../../harness/host/error-location.ts';
 import { FOR_DESIGN } from '../host/run-thread.ts';
 import { loadDesignBuilder } from '../load/design-bundle.ts';
@@ -54,6 +55,7 @@ function postPartialRun(): void {
 // If this fails, the first task loads the builder again and reports the error.
 if (workerData === FOR_DESIGN) loadDesignBuilder().catch(() => undefined);
 
+disableDefaultHangGuard();
 serve<RunTask>(async (task, pulse, transfer): Promise<RunResponse> => {
   const subject = task.design ?? (await load(task));
   // The main thread has already printed the file's load-time output.

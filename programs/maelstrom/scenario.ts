@@ -39,6 +39,7 @@ export const maelstromIn =
       needs: { search: 'workload', report: 'maelstrom', optionalNodes: Object.keys(SERVICES) },
       duration: START + plan.timeLimit + OTHER_PHASES,
       build({ world }) {
+        (world as World).guards.releaseHost();
         program ??= programOf(options, folder);
         return { test: place(world as World, plan, program), random: world.random('nemesis') };
       },

@@ -1,5 +1,6 @@
 /** Calls asynchronous code on a host thread and blocks until it responds, so that the call takes no virtual time. */
 import type { MessagePort, Worker } from 'node:worker_threads';
+import { threadEntry } from '../world/host/thread-entry.ts';
 import { builtIn, realProcess } from './host-process.ts';
 
 export type BlockingResponse = { readonly result: unknown } | { readonly error: string };
@@ -23,14 +24,9 @@ Promise.resolve(hooks && import(hooks)).then(() => import(entry)).catch((error) 
   Atomics.notify(flag, 0);
 }));`;
 
-/** In a build, this module is in a chunk, which is one or two folders below dist/. */
-function codeOf(entry: string): { readonly entry: string; readonly hooks?: string } {
-  const here = import.meta.url;
-  const { URL } = builtIn('node:url');
-  const source = (path: string): string => new URL(`../../${path}`, here).href;
-  if (here.endsWith('.ts')) return { entry: source(`${entry}.ts`), hooks: source('test/runner/register.mjs') };
-  const near = new URL(`../${entry}.js`, here);
-  return { entry: builtIn('node:fs').existsSync(near) ? near.href : source(`${entry}.js`) };
+function codeOf(path: string): { readonly entry: string; readonly hooks?: string } {
+  const entry = threadEntry(path).href;
+  return entry.endsWith('.ts') ? { entry, hooks: entry.replace(`${path}.ts`, 'test/runner/register.mjs') } : { entry };
 }
 
 function start(entry: string, execArgv: readonly string[]): Started {

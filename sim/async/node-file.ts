@@ -11,6 +11,7 @@ import { withRealHost } from '../world/host/calls.ts';
 import { hasIo, withoutIo } from '../world/host/without-io.ts';
 import type { World } from '../world/world.ts';
 import { BootModules } from './boot-modules.ts';
+import { bundleOptions, firstProblem, replaceByFile, type Bundle } from './bundling.ts';
 import { builtIn } from './host-process.ts';
 import { isGenerator } from './incarnation.ts';
 import type { AsyncNode } from './node-api.ts';
@@ -89,71 +90,47 @@ const FOR_BROWSER: Esbuild.BuildOptions = {
   },
 };
 
-/** By the start of esbuild's message. */
-const REMEDIES = [
-  ['Top-level await', 'move the await into the exported function'],
-  [
-    'No loader is configured for ".wasm"',
-    'a .wasm file cannot be imported: use an entry of the package that takes its bytes, or has them as base64',
-  ],
-] as const;
-
-type Bundle = Esbuild.BuildResult<{ write: false; metafile: true }>;
-
 const ownRequire = (): NodeJS.Require => builtIn('node:module').createRequire(import.meta.url);
 
 /** `missing` are the modules of Node that a browser's code imports, and for which no package has a replacement. */
 function bundle(file: string, origin: FileOrigin, missing: readonly string[] = []): Bundle {
   const { field, isBrowser } = origin;
-  const { dirname, resolve } = builtIn('node:path');
+  const { basename, dirname } = builtIn('node:path');
   try {
     return (ownRequire()('esbuild') as typeof Esbuild).buildSync({
-      absWorkingDir: dirname(file),
+      ...bundleOptions(dirname(file)),
       entryPoints: [file],
-      bundle: true,
-      write: false,
-      metafile: true,
       format: 'cjs',
       ...(isBrowser ? FOR_BROWSER : FOR_NODE),
-      target: 'node26',
       // Evaluated code has no loader for `import()`, so that becomes a promise of `require`.
       supported: { 'dynamic-import': false },
       external: ['orrery', ...missing],
       sourcemap: 'external',
-      sourcesContent: false,
       outfile: `${file}.js`,
-      logLevel: 'silent',
     });
   } catch (error) {
     const { errors = [] } = error as Partial<Esbuild.BuildFailure>;
-    const [first] = errors;
-    if (first === undefined) throw error;
+    if (errors.length === 0) throw error;
     const unresolved = errors.flatMap(({ text }) => /^Could not resolve "(.+)"/.exec(text)?.[1] ?? []);
     const ofNode = unresolved.filter(builtIn('node:module').isBuiltin);
     // A package may import one only when it runs in Node, so the error waits until the import is evaluated.
     if (isBrowser && missing.length === 0 && ofNode.length > 0) return bundle(file, origin, ofNode);
-    const at = first.location;
-    const place = at === null ? file : `${resolve(dirname(file), at.file)}:${at.line}:${at.column + 1}`;
-    const problem = REMEDIES.find(([start]) => first.text.startsWith(start))?.[1] ?? first.text;
-    throw new ConfigError(field, builtIn('node:path').basename(file), `a file that compiles. ${place}: ${problem}`);
+    const { place, text } = firstProblem(error, file);
+    throw new ConfigError(field, basename(file), `a file that compiles. ${place}: ${text}`);
   }
 }
 
-/** esbuild starts the code of each file with a comment that names it. No line moves. */
 function withFileVariables(code: string, folder: string, inputs: object): string {
   const { dirname, resolve } = builtIn('node:path');
-  let file = '';
-  const valueOf = (_: string, part: string): string => {
+  const valueOf = (name: string, file: string): string => {
     const path = resolve(folder, file);
-    return JSON.stringify(
-      part === 'url' ? builtIn('node:url').pathToFileURL(path).href : part === 'file' ? path : dirname(path),
-    );
+    if (name === 'orrery$url') return JSON.stringify(builtIn('node:url').pathToFileURL(path).href);
+    return JSON.stringify(name === 'orrery$file' ? path : dirname(path));
   };
-  const lines = code.split('\n').map((line) => {
-    if (line.startsWith('// ') && Object.hasOwn(inputs, line.slice(3))) file = line.slice(3);
-    return line.replaceAll(/orrery\$(folder|file|url)/g, valueOf);
-  });
-  return lines.join('\n').replace(/^#!.*/, '');
+  return replaceByFile(code, new Set(Object.keys(inputs)), /orrery\$(?:folder|file|url)/g, valueOf).replace(
+    /^#!.*/,
+    '',
+  );
 }
 
 /** A package may read its own data, such as a WebAssembly binary. */

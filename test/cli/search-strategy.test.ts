@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { lostSchedule } from '../../cli/search/coordinator/lost-schedule.ts';
 import { runCommand } from '../../harness/search/result-files.ts';
 import { mergeSearchFiles, parseSearchFile, type SearchFile } from '../../harness/search/search-file.ts';
-import { Heartbeat } from '../../cli/host/watchdog.ts';
+import { Heartbeat } from '../../harness/threads/watchdog.ts';
 import { canonicalJson, defineScenario, holds, profileNamed, SearchSpace, textDigest } from '../../sim/internal.ts';
 import { MixedSearch } from '../../sim/search/strategies/mixed-search.ts';
 import { emptySummary } from '../support/empty-summary.ts';

@@ -1,12 +1,22 @@
 /** A run that exceeds its wall-clock limit is undecided, unless its code never yields. */
+import { syncBuiltinESMExports } from 'node:module';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { Heartbeat, watch } from '../../cli/host/watchdog.ts';
+import { Heartbeat, watch } from '../../harness/threads/watchdog.ts';
 import { RESTARTS } from '../fleet/designs.ts';
 import { temporaryProjects } from '../programs/project.ts';
 import { runOrrery } from '../support/command.ts';
 
 const project = temporaryProjects();
-afterEach(() => void jest.useRealTimers());
+
+function useFakeTimers() {
+  jest.useFakeTimers();
+  syncBuiltinESMExports();
+}
+
+afterEach(() => {
+  jest.useRealTimers();
+  syncBuiltinESMExports();
+});
 
 test.each([
   ['callback', 10, true],
@@ -16,7 +26,7 @@ test.each([
   ['handler', 5_000, false],
   ['simulator', 40_000, true],
 ] as const)('a run in which each %s takes %d ms is merely slow: %s', (activity, ms, isSlow) => {
-  jest.useFakeTimers();
+  useFakeTimers();
   const pulse = new Heartbeat();
   // A real worker would block when it is halted.
   let isHalted = false;
@@ -40,7 +50,7 @@ test.each([
   [60_000, 360_000],
   [30_000, 30_000],
 ])('with milestones for five minutes, a timeout of %d ms expires after %d ms', (limit, expected) => {
-  jest.useFakeTimers();
+  useFakeTimers();
   const pulse = new Heartbeat();
   let passed = 0;
   let expiredAt = undefined;

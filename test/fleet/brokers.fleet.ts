@@ -9,7 +9,7 @@ import { Redis } from '../../bench/fleet/redis.ts';
 import { fleetAddress, type RedisAddress } from '../../cli/fleet/address.ts';
 import { searchIdFrom } from '../../cli/fleet/announcer.ts';
 import { openBroker, type Broker } from '../../cli/fleet/broker.ts';
-import { HANDED_BACK, signatureContext, queueOf } from '../../cli/fleet/messages.ts';
+import { HANDED_BACK, SURVIVED, signatureContext, queueOf } from '../../cli/fleet/messages.ts';
 import { Signer } from '../../cli/fleet/signature.ts';
 import { PoisonTask, TaskQueue } from '../../cli/fleet/task-queue.ts';
 import { describeIfPresent } from '../support/shared.ts';
@@ -27,8 +27,10 @@ async function outcomeAfter(broker: Broker, search: string, errors: Error[]): Pr
   const tasks = new TaskQueue({ broker, seal, search, seed: 'x', strategy: 'alternate', notify: () => undefined });
   const worker = broker.worker(
     queueOf(search),
-    async ({ id }) => {
+    async (job) => {
+      const { id } = job;
       const error = errors.shift();
+      if (error?.cause === SURVIVED) await job.updateProgress(SURVIVED);
       if (error !== undefined) throw error;
       return seal.close(signatureContext(search, id, 'answer'), ANSWER);
     },
@@ -64,15 +66,18 @@ function describeOutcomes(start: () => Promise<BrokerServer>): void {
     expect(await broker.searches.getJob(jobId)).toBeDefined();
   });
 
-  test.each(['events', 'polling'])('a task that was handed back is a finding only if workers died: %s', async (by) => {
+  test.each(['events', 'polling'])('a failed task is a finding only if its workers died: %s', async (by) => {
     const used = by === 'events' ? broker : withoutEvents(broker);
     const stalled = new UnrecoverableError('job stalled more than allowable limit');
+    const unlocked = Object.assign(new UnrecoverableError(stalled.message), { cause: SURVIVED });
     const outcomes = await Promise.all([
       outcomeAfter(used, `${by}-once`, handBacks(1)),
       outcomeAfter(used, `${by}-often`, handBacks(51)),
       outcomeAfter(used, `${by}-stalled`, [...handBacks(1), stalled]),
+      outcomeAfter(used, `${by}-unlocked`, [unlocked]),
+      outcomeAfter(used, `${by}-unlocked-stalled`, [unlocked, stalled]),
     ]);
-    expect(outcomes).toEqual([ANSWER, ANSWER, expect.any(PoisonTask)]);
+    expect(outcomes).toEqual([ANSWER, ANSWER, expect.any(PoisonTask), ANSWER, expect.any(PoisonTask)]);
   });
 }
 

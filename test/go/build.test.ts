@@ -2,7 +2,7 @@ import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, symlinkSync }
 import { truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { Heartbeat, watch } from '../../cli/host/watchdog.ts';
+import { Heartbeat, watch } from '../../harness/threads/watchdog.ts';
 import { goBinaryFor, isGoPackage } from '../../programs/wasi/go/build.ts';
 import { cachePath, pruneCache, withLock } from '../../programs/wasi/go/cache.ts';
 import { exemptWith, untimed } from '../../programs/os/base/untimed.ts';

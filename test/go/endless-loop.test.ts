@@ -20,12 +20,12 @@ const WORKER = `import(${urlOf('../runner/register.mjs')})
     wasi.start(instance);
   }));`;
 
-// Only a main thread can inspect its workers, and the test itself may run on a worker.
 const MAIN = `import(${urlOf('../runner/register.mjs')})
-  .then(() => import(${urlOf('../../cli/host/watched-thread.ts')}))
+  .then(() => import(${urlOf('../../harness/threads/watched-thread.ts')}))
   .then(async ({ WatchedThread }) => {
+    const { exitIfLost } = await import(${urlOf('../../cli/host/lost-runs.ts')});
     const worker = new (require('node:worker_threads').Worker)(${JSON.stringify(WORKER)}, { eval: true });
-    const { code, message } = await new WatchedThread(worker).run(process.argv[1], () => 1).catch((lost) => lost.toExit());
+    const { code, message } = await new WatchedThread(worker).run(process.argv[1], () => 1).catch(exitIfLost);
     console.log(JSON.stringify({ code, message }));
   });`;
 

@@ -1,7 +1,10 @@
 /** Each node of examples/broadcast has a bug that search finds and shrinks, and a fixed version that holds. */
-import { resolve } from 'node:path';
+import { randomUUID } from 'node:crypto';
+import { appendFileSync, cpSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { withGo } from '../support/go.ts';
+import { temporaryFolder } from '../support/folders.ts';
 import { temporaryCommandLine } from './orrery-command.ts';
 
 const { orrery } = temporaryCommandLine();
@@ -30,3 +33,15 @@ describe.each([
     expect(search(path.replace('%', 'fixed'), `${flags} --schedules 10`)).toMatchObject({ code: 0, held: 10 });
   }, 300_000);
 });
+
+const copy = temporaryFolder('maelstrom');
+
+withGo(
+  'a node in Go that is not in the cache yet is built and runs @slow',
+  () => {
+    cpSync('examples/broadcast/go', copy, { recursive: true });
+    appendFileSync(join(copy, 'fixed/main.go'), `\n// ${randomUUID()}\n`);
+    expect(search(join(copy, 'fixed'), '--rate 5 --schedules 1')).toMatchObject({ held: 1 });
+  },
+  300_000,
+);

@@ -18,14 +18,15 @@ const madeOf = (pieces, limits) => fc.array(fc.constantFrom(...pieces), limits).
 const bytes = fc.uint8Array({ minLength: 1 }).map((array) => Buffer.from(array));
 const SECOND = 1e6;
 
-test('XML keeps any text, and a truncated or too deep document is rejected @slow', async () => {
-  await check(fc.string({ unit: 'binary' }), fc.nat(), (text, cut) => {
+test('XML keeps any text that it can contain, and a truncated or too deep document is rejected @slow', async () => {
+  const allowed = fc.string({ unit: 'binary' }).map((text) => text.replaceAll(/[^\t\n\r -\ufffd]/g, ''));
+  await check(allowed, fc.nat(), (text, cut) => {
     const xml = formatXml('A', { B: [text, { C: text }] }, 'urn:a');
     expect(parseXml(xml).children).toMatchObject([{ text }, { children: [{ name: 'C', text }] }]);
     expect(parseXml(xml.slice(0, cut % xml.length))).toBeUndefined();
   });
   expect(parseXml('<a><!-- x --><![CDATA[<&]]>&#65;</a>').text).toBe('<&A');
-  for (const text of ['<a>&b;</a>', '<a></b>', '<a/><a/>', '<a>'.repeat(40) + '</a>'.repeat(40)])
+  for (const text of ['<a>&b;</a>', '<a>&#x1;</a>', '<a></b>', '<a/><a/>', '<a>'.repeat(40) + '</a>'.repeat(40)])
     expect(parseXml(text)).toBeUndefined();
 });
 

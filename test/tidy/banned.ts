@@ -23,7 +23,7 @@ const HOST_WATCHERS: readonly string[] = [
 const ASYNC = /^(sim\/(async|exercise|secrets|web)\/|scenarios\/async[/-])/;
 
 /** It interrupts an endless loop after a wall-clock time. */
-const HANG_GUARD = /^sim\/run\/hangs\/(interrupt|sampler)\.ts$/;
+const HANG_GUARD = /^sim\/run\/hangs\/(interrupt|sampler|sampler-thread|evaluate-in-thread)\.ts$/;
 
 const TIME = 'virtual time only; take the time from the context';
 const TIMER = 'virtual timers only';

@@ -13,7 +13,7 @@ import type {
   SearchSetting,
 } from './search-task.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
-import type { TimeoutSource } from '../../host/watchdog.ts';
+import type { TimeoutSource } from '../../../harness/threads/watchdog.ts';
 import type { SearchPlan } from '../../../harness/search/search-plan.ts';
 
 /** The target size of one batch. */

@@ -16,7 +16,8 @@ import {
 } from '../../../sim/search/results/experiment-log.ts';
 import { resultsOf, type ExperimentResults } from '../../../sim/search/results/experiment-summary.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
-import { LostWorker, TIMED_OUT } from '../../host/watchdog.ts';
+import { LostWorker, TIMED_OUT } from '../../../harness/threads/watchdog.ts';
+import { lossText, exitIfLost } from '../../host/lost-runs.ts';
 import { conflictingUses } from '../../../harness/load/uses.ts';
 import { rejectChanges } from '../files/checkpoint.ts';
 import { timeLeft, type SearchPlan } from '../../../harness/search/search-plan.ts';
@@ -90,7 +91,7 @@ export class ExperimentRun {
     const survey = earlier?.runs[SURVEY]?.report;
     if (this.log === undefined || earlier === undefined || survey === undefined) return;
     const { outcome, uses } = await this.ask(this.survey).catch((error: unknown) => {
-      throw error instanceof LostWorker ? error.toExit(this.plan.one.scenario.name) : error;
+      throw exitIfLost(error, this.plan.one.scenario.name);
     });
     rejectChanges(conflictingUses(earlier.uses, uses));
     if (canonicalJson(outcome) !== canonicalJson({ report: survey })) rejectChanges(['experiments']);
@@ -167,7 +168,7 @@ export class ExperimentRun {
 
   private async perform(request: ExperimentRequest): Promise<void> {
     const answered = this.ask(request).catch((error: unknown): Experimented => {
-      if (error instanceof LostWorker) return { outcome: { failure: lossText(error), isLost: true } };
+      if (error instanceof LostWorker) return { outcome: { failure: stallText(error), isLost: true } };
       throw error;
     });
     const answer = await Promise.race([this.untilStopped, answered]);
@@ -188,5 +189,4 @@ export class ExperimentRun {
 }
 
 /** The timeout of an experiment restarts whenever it makes progress. */
-const lossText = ({ message, advice }: LostWorker): string =>
-  message.replace(TIMED_OUT, 'made no progress for') + advice;
+const stallText = (lost: LostWorker): string => lossText(lost).replace(TIMED_OUT, 'made no progress for');

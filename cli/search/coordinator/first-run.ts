@@ -19,7 +19,7 @@ import { nextStepLine, setUpProblemsOf, type FirstRun } from '../../compose/next
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { checkWritable, readText, writeAtomically } from '../../../harness/host/files.ts';
 import type { Terminal } from '../../host/terminal.ts';
-import { LostWorker } from '../../host/watchdog.ts';
+import { LostWorker } from '../../../harness/threads/watchdog.ts';
 import type { SearchPlan } from '../../../harness/search/search-plan.ts';
 import type { SearchPool } from './search-pool.ts';
 import type { Baseline } from '../base/search-task.ts';

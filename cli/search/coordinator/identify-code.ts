@@ -6,7 +6,7 @@ import { codeOf } from '../base/code-digest.ts';
 import type { Code } from '../../../harness/search/shard-record.ts';
 import { SearchPool } from './search-pool.ts';
 import { settingOf, type SearchSetting } from '../base/search-task.ts';
-import { LostWorker } from '../../host/watchdog.ts';
+import { LostWorker } from '../../../harness/threads/watchdog.ts';
 
 const LEAST_LIMIT_MS = 60_000;
 

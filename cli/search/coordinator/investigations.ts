@@ -6,7 +6,7 @@ import type { Investigated } from '../../../sim/search/results/investigate.ts';
 import { groupFindings } from '../../../sim/search/results/summary.ts';
 import type { Spaces } from '../../../sim/search/repros/neighbourhood.ts';
 import type { SearchProgressInfo } from '../../../reports/index.ts';
-import { LostWorker } from '../../host/watchdog.ts';
+import { LostWorker } from '../../../harness/threads/watchdog.ts';
 import type { SearchPlan } from '../../../harness/search/search-plan.ts';
 import type { InvestigationListener, InvestigationNote, ScheduleJson } from '../base/search-task.ts';
 import type { Workers } from '../base/workers.ts';

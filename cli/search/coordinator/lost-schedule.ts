@@ -17,8 +17,9 @@ import type { Wanted } from '../../../sim/search/results/findings.ts';
 import { causesOf } from '../../../sim/search/trials/signature.ts';
 import { outcomeFrom } from '../../../sim/search/coverage/outcome.ts';
 import { ENDS_WITHOUT_ERROR } from '../../../sim/search/trials/trial.ts';
-import type { LostWorker } from '../../host/watchdog.ts';
+import type { LostWorker } from '../../../harness/threads/watchdog.ts';
 import type { Investigation, ScheduleJson } from '../base/search-task.ts';
+import { lossText } from '../../host/lost-runs.ts';
 
 export interface Lost {
   readonly outcome: SearchOutcome;
@@ -49,13 +50,9 @@ export function lostSchedule(
 }
 
 /** Returns the outcome of a schedule that was too slow. That depends on the host, so it is no finding. */
-export function slowSchedule(
-  space: SearchSpace,
-  index: number,
-  { message, advice, schedule }: LostWorker,
-): SearchOutcome {
-  const outcome = outcomeFrom(index, trialOf(space, index, schedule), {}, space.safetyOnly);
-  const reasons = [{ text: `the run ${message}${advice}`, runs: 1 }];
+export function slowSchedule(space: SearchSpace, index: number, lost: LostWorker): SearchOutcome {
+  const outcome = outcomeFrom(index, trialOf(space, index, lost.schedule), {}, space.safetyOnly);
+  const reasons = [{ text: `the run ${lossText(lost)}`, runs: 1 }];
   const coverage = { ...outcome.coverage, reasons };
   return { ...outcome, status: 'undecided', violated: [], ways: [], undecided: [ENDS_WITHOUT_ERROR], coverage };
 }

@@ -9,7 +9,8 @@ import type { Interruptible } from './interruptible.ts';
 import { SearchPool } from './search-pool.ts';
 import { ORDER_COUNTERS, settingOf, Stop, type OrderRequest, type OrderResult } from '../base/search-task.ts';
 import type { SearchPlan } from '../../../harness/search/search-plan.ts';
-import { LostWorker } from '../../host/watchdog.ts';
+import { LostWorker } from '../../../harness/threads/watchdog.ts';
+import { lossText } from '../../host/lost-runs.ts';
 
 export interface OrderPlan
   extends Pick<SearchPlan, 'one' | 'seed' | 'params' | 'time' | 'limit'>, Omit<OrderRequest, 'faults' | 'counters'> {
@@ -64,12 +65,12 @@ export class OrderSearch implements Interruptible {
     return this.pool.end();
   }
 
-  private lost({ message, isSlow, advice }: LostWorker): Exit {
+  private lost(loss: LostWorker): Exit {
     const { one, keep } = this.plan;
     const [runs = 0, , findings = 0] = this.counters;
     const kept = findings === 0 ? '' : `; earlier findings are in ${keep.path}-*.repro.json`;
-    const code = this.interrupted ? ExitCode.interrupted : isSlow ? ExitCode.undecided : ExitCode.usage;
-    return new Exit(code, `${one.scenario.name}: after ${runs} orders a run ${message}${advice}${kept}`);
+    const code = this.interrupted ? ExitCode.interrupted : loss.isSlow ? ExitCode.undecided : ExitCode.usage;
+    return new Exit(code, `${one.scenario.name}: after ${runs} orders a run ${lossText(loss)}${kept}`);
   }
 
   private stop(): void {

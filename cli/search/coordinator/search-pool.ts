@@ -1,10 +1,12 @@
-/** A pool of local threads that implements `Workers`. */
+/** Implements `Workers` with a pool of local threads. */
 import type { ExperimentRequest } from '../../../sim/search/results/experiment-log.ts';
 import type { FindingEntry } from '../../../reports/index.ts';
 import { IS_REUSED } from '../../host/caller.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { startProgramsThread, startThread } from '../../host/run-thread.ts';
-import { WatchedThread } from '../../host/watched-thread.ts';
+import { WatchedThread } from '../../../harness/threads/watched-thread.ts';
+import { ThreadPool, type Placement } from '../../../harness/threads/thread-pool.ts';
+import { exitIfLost } from '../../host/lost-runs.ts';
 import { disableHelperThreads } from '../../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from '../base/double-run.ts';
 import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
@@ -31,10 +33,8 @@ import type {
 } from '../base/search-task.ts';
 import { runNameOf } from '../../../harness/search/result-files.ts';
 import type { InvestigationRequest } from '../../../sim/search/tasks.ts';
-import { LostWorker, type TimeoutSource } from '../../host/watchdog.ts';
+import { LostWorker, type TimeoutSource } from '../../../harness/threads/watchdog.ts';
 import type { Workers } from '../base/workers.ts';
-
-type Waiter = (thread: WatchedThread | undefined) => void;
 
 /** The threads of earlier searches, which have optimised the simulator's code. Only a process that is reused keeps any. */
 const spares = new Set<WatchedThread>();
@@ -48,22 +48,14 @@ export class SearchPool implements Workers {
   readonly size: number;
   readonly portion = { time: 200, schedules: 64 };
   private readonly setting: SearchSetting;
-  private readonly threads = new Set<WatchedThread>();
-  /** The free places of the pool. A place gets a thread when a task needs one. */
-  private readonly free: (WatchedThread | undefined)[];
-  /** The tasks that wait for a place. Investigations go first, so that a failure is reported at once. */
-  private readonly waiting = { investigations: [] as Waiter[], others: [] as Waiter[] };
-  /** The thread that has investigated each schedule or made each proof. It has the recordings that the reports need. */
-  private readonly investigators = new Map<string, WatchedThread>();
-  private hasEnded = false;
+  private readonly threads: ThreadPool;
 
   /** The pool takes over the threads of `built`, which have only built the same scenario. */
   constructor(setting: SearchSetting, threads: number, built?: SearchPool) {
     disableHelperThreads();
     this.size = threads;
     this.setting = setting;
-    for (const thread of built?.threads ?? []) this.threads.add(thread);
-    this.free = [...Array<undefined>(threads - this.threads.size), ...this.threads];
+    this.threads = new ThreadPool(threads, (isFresh) => this.start(isFresh), built?.threads);
   }
 
   /**
@@ -75,7 +67,7 @@ export class SearchPool implements Workers {
     return this.ask({ kind: 'build' }, () => limit).then(
       () => true,
       (error: unknown) => {
-        if (error instanceof LostWorker) throw error.toExit(this.setting.scenario);
+        if (error instanceof LostWorker) throw exitIfLost(error, this.setting.scenario);
         return false;
       },
     );
@@ -107,12 +99,15 @@ export class SearchPool implements Workers {
     timeout: TimeoutSource,
     listener?: InvestigationListener,
   ): Promise<Investigation> {
-    return this.ask({ kind: 'investigate', ...inquiry }, timeout, listener);
+    // Investigations go first, so that a failure is reported at once.
+    const placement = { isUrgent: true, group: runNameOf(inquiry) };
+    return this.ask({ kind: 'investigate', ...inquiry }, timeout, placement, listener?.note);
   }
 
   experiment(request: ExperimentRequest, timeout: TimeoutSource, dropped?: AbortSignal): Promise<Experimented> {
     // Only the watchdog can end a run, and it does so at the next event.
-    return this.ask({ kind: 'experiment', request }, () => (dropped?.aborted === true ? 0 : timeout()));
+    const timeoutUntilDropped = (): number => (dropped?.aborted === true ? 0 : timeout());
+    return this.ask({ kind: 'experiment', request }, timeoutUntilDropped, { group: request.name });
   }
 
   /**
@@ -124,10 +119,8 @@ export class SearchPool implements Workers {
   }
 
   report(request: ReportRequest, timeout: TimeoutSource): Promise<FindingEntry> {
-    // A task takes the last free place.
-    const at = this.free.indexOf(this.investigators.get(runNameOf(request.finding.finding)));
-    if (at >= 0 && this.free[at] !== undefined) this.free.push(...this.free.splice(at, 1));
-    return this.ask({ kind: 'report', ...request }, timeout);
+    // The thread that has investigated the schedule or made the proof has the recordings that the report needs.
+    return this.ask({ kind: 'report', ...request }, timeout, { group: runNameOf(request.finding.finding) });
   }
 
   async repeat(index: number): Promise<Repeated> {
@@ -150,9 +143,8 @@ export class SearchPool implements Workers {
     return this.ask({ kind: 'orders', ...inquiry }, timeout);
   }
 
-  async end(): Promise<void> {
-    this.hasEnded = true;
-    await Promise.all([...this.threads].map((thread) => this.retire(thread)));
+  end(): Promise<void> {
+    return this.threads.end((thread) => this.retire(thread));
   }
 
   private async retire(thread: WatchedThread): Promise<void> {
@@ -164,47 +156,22 @@ export class SearchPool implements Workers {
     else await thread.end();
   }
 
-  private start(isFresh = false): WatchedThread {
-    if (this.hasEnded) throw new Error('the pool has ended');
+  private start(isFresh: boolean): WatchedThread {
     const start = runsPrograms(this.setting.source ?? {}) ? startProgramsThread : startThread;
-    const thread = (isFresh ? undefined : takeSpare()) ?? new WatchedThread(start('search/worker/search-worker'));
-    this.threads.add(thread);
-    return thread;
+    return (isFresh ? undefined : takeSpare()) ?? new WatchedThread(start('search/worker/search-worker'));
   }
 
-  /** Runs a task at the next free place. With `isFresh`, it gets a thread of its own, so that no state carries over. */
-  private async ask<T extends object>(
+  private ask<T extends object>(
     task: SearchTask,
     timeout: TimeoutSource = () => Infinity,
-    { isFresh = false, note }: Partial<InvestigationListener> & { readonly isFresh?: boolean } = {},
+    placement?: Placement,
+    onNote?: InvestigationListener['note'],
   ): Promise<T> {
-    const queue = this.waiting[task.kind === 'investigate' ? 'investigations' : 'others'];
-    let kept =
-      this.free.length > 0
-        ? this.free.pop()
-        : await new Promise<WatchedThread | undefined>((take) => void queue.push(take));
-    let thread: WatchedThread | undefined;
-    try {
-      thread = isFresh ? this.start(true) : (kept ??= this.start());
-      thread.onNote = note;
-      if (task.kind === 'investigate') this.investigators.set(runNameOf(task), thread);
-      if (task.kind === 'experiment') this.investigators.set(task.request.name, thread);
+    return this.threads.use(async (thread) => {
+      thread.onNote = onNote;
       const answer = await thread.run<T | WorkerError>([this.setting, task], timeout, this.setting.base);
       if ('refused' in answer) throw new Exit(answer.diverged ? ExitCode.diverged : ExitCode.usage, answer.refused);
       return answer;
-    } finally {
-      if (isFresh) await thread?.end();
-      if (thread?.isDead === true) this.threads.delete(thread);
-      if (kept?.isDead === true) kept = undefined;
-      // The caller sees the result before the next batch starts, because it may stop the search or investigate.
-      if (this.waiting.others.length > 0) setImmediate(() => this.release(kept));
-      else this.release(kept);
-    }
-  }
-
-  private release(place: WatchedThread | undefined): void {
-    const take = this.waiting.investigations.shift() ?? this.waiting.others.shift();
-    if (take === undefined) this.free.push(place);
-    else take(place);
+    }, placement);
   }
 }

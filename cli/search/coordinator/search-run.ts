@@ -17,7 +17,7 @@ import { shareOf, timeLeft, type SearchPlan } from '../../../harness/search/sear
 import { SearchPool } from './search-pool.ts';
 import { failuresIn, groupFailures, type ShardRecord } from '../../../harness/search/shard-record.ts';
 import { knownSetting, settingOf, Stop, type SearchSetting } from '../base/search-task.ts';
-import { LostWorker } from '../../host/watchdog.ts';
+import { LostWorker } from '../../../harness/threads/watchdog.ts';
 import type { Workers, PlanWithWorkers } from '../base/workers.ts';
 
 export interface Observer extends ExperimentObserver, InvestigationObserver {

@@ -4,7 +4,7 @@ import { amountText, TIMING_NAMES } from '../../../reports/search/timing-texts.t
 import type { Warning } from '../../../sim/base/diagnostics/warning.ts';
 import type { TriagedOutcome } from '../../../sim/search/known/triage.ts';
 import type { ToleranceSearch, ToleranceStep } from '../../../sim/search/tolerances.ts';
-import { LostWorker } from '../../host/watchdog.ts';
+import { exitIfLost } from '../../host/lost-runs.ts';
 import type { Interruptible } from './interruptible.ts';
 import type { SearchPool } from './search-pool.ts';
 
@@ -49,7 +49,7 @@ export class ToleranceRun implements Interruptible {
         if (step.kind === 'bisect') save();
       }
     } catch (error) {
-      throw error instanceof LostWorker ? error.toExit(this.done.step) : error;
+      throw exitIfLost(error, this.done.step);
     } finally {
       this.done.step = '';
     }

@@ -10,7 +10,7 @@ import { haveSameEntries } from '../../../sim/search/known/known-finding.ts';
 import { Exit, ExitCode } from '../../host/exit-codes.ts';
 import { readJson, writeAtomically } from '../../../harness/host/files.ts';
 import type { Terminal } from '../../host/terminal.ts';
-import { LostWorker } from '../../host/watchdog.ts';
+import { exitIfLost } from '../../host/lost-runs.ts';
 import { conflictingUses } from '../../../harness/load/uses.ts';
 import { codeOf, differences, differencesText } from '../base/code-digest.ts';
 import type { ResultFiles } from '../../../harness/search/result-files.ts';
@@ -133,7 +133,7 @@ export async function verifyProbes(
   const { outcomes, uses } = await workers
     .schedules(indices, true, () => limit)
     .catch((error: unknown) => {
-      throw error instanceof LostWorker ? error.toExit(scenario) : error;
+      throw exitIfLost(error, scenario);
     });
   rejectChanges(conflictingUses(record.uses, uses));
   const diverged = probes.find(([, events], i) => outcomes[i]?.events !== events);

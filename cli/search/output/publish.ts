@@ -9,7 +9,8 @@ import { failureGroups } from '../../../sim/search/results/groups.ts';
 import { inOwnTurn } from '../../../sim/async/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../../reports/index.ts';
 import { runsPrograms, type LoadedScenario } from '../../../harness/load/loaded-scenario.ts';
-import { LostWorker } from '../../host/watchdog.ts';
+import { LostWorker } from '../../../harness/threads/watchdog.ts';
+import { lossText } from '../../host/lost-runs.ts';
 import { withPageEngine } from '../../html/engine.ts';
 import { writeSearch } from '../../../harness/pages/write-reports.ts';
 import { formatOf, withPage, type ReportTarget } from '../../../harness/search/finding-report.ts';
@@ -37,7 +38,7 @@ export const searchReportPath = (path: string): string => join(dirname(path), `$
 const withoutPage = ({ finding, replayCommand }: KeptFinding, lost: LostWorker): FindingEntry => ({
   finding,
   replayCommand,
-  evidence: [['report', `not written, because a run for it ${lost.message}${lost.advice}`]],
+  evidence: [['report', `not written, because a run for it ${lossText(lost)}`]],
 });
 
 const placeOf = ({ path }: ResultFiles, kind: ReportTarget['kind']): Omit<ReportTarget, 'one'> => ({

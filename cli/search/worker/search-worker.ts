@@ -37,6 +37,7 @@ import { Exit } from '../../host/exit-codes.ts';
 import { listingState } from '../../../sim/run/digest-of.ts';
 import { withHostWrappers } from '../../../sim/world/host/calls.ts';
 import { rejectUnhandled, withHostGuard } from '../../host/host-guard.ts';
+import { disableDefaultHangGuard } from '../../../sim/run/hangs/timeout.ts';
 import { postNote, saveCode, serve, watched } from '../../host/run-activity.ts';
 import { SharedObjects } from '../../load/shared-objects.ts';
 import type { LineCounter } from '../../../harness/lines/line-counter.ts';
@@ -63,7 +64,7 @@ import {
   type SearchTask,
 } from '../base/search-task.ts';
 import { runsPrograms } from '../../../harness/load/loaded-scenario.ts';
-import type { Heartbeat } from '../../host/watchdog.ts';
+import type { Heartbeat } from '../../../harness/threads/watchdog.ts';
 import { sequencesFor } from '../../../sim/search/strategies/choose-sequences.ts';
 import { CALLER, IS_REUSED } from '../../host/caller.ts';
 import { DivergenceWatch } from '../../../harness/search/divergence-watch.ts';
@@ -100,6 +101,7 @@ function countRun(events: number): void {
   if (isInvestigating) post({ runs: used.runs });
 }
 
+disableDefaultHangGuard();
 // User errors are returned, and only internal errors are thrown.
 serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Response> => {
   setting = given;

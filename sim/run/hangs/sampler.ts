@@ -4,57 +4,28 @@
  */
 import { callerPackage, sourceLine } from '../../base/source-line.ts';
 import { withRealHost } from '../../world/host/calls.ts';
+import { threadEntry } from '../../world/host/thread-entry.ts';
 import { builtIn, CALLER, hasInspector, realProcess, returnsWithin } from './interrupt.ts';
 import type { Place } from './known-hangs.ts';
 
-/** The indices of the shared counters. `event` identifies the event to sample, and is 0 if there is none. */
-const Counter = { event: 0, ready: 1 } as const;
+/** Each array has one element, in shared memory. */
+export interface SamplerData {
+  /** Identifies the event to sample, and is 0 if there is none. */
+  readonly event: Int32Array;
+  /** It becomes 1 when the thread has started. */
+  readonly ready: Int32Array;
+  readonly threadId: number;
+  readonly expression: string;
+}
+
 const START_MS = 3_000;
 /** The key of the symbol under which `process` has the function that takes a sample. */
 const KEY = 'orrery.sampler';
 
-/** Samples are at least 2 ms apart, and become rarer as an event lasts. An inspector session would delay the process's exit. */
-const WORKER = `
-const { Session } = require('node:inspector');
-const { counters, threadId, expression } = require('node:worker_threads').workerData;
-const evaluate = { id: 1, method: 'Runtime.evaluate', params: { expression } };
-
-function sample(session, done) {
-  if (threadId === 0) return session.post(evaluate.method, evaluate.params, done);
-  session.on('NodeWorker.receivedMessageFromWorker', done);
-  session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
-    if (workerInfo.title.startsWith('[worker ' + threadId + ']'))
-      session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify(evaluate) });
-  });
-  session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
-}
-
-(async () => {
-  Atomics.store(counters, ${Counter.ready}, 1);
-  Atomics.notify(counters, ${Counter.ready});
-  for (;;) {
-    Atomics.wait(counters, ${Counter.event}, 0);
-    const event = Atomics.load(counters, ${Counter.event});
-    const since = performance.now();
-    const pause = () => Math.max(2, (performance.now() - since) / 20);
-    while (event !== 0 && Atomics.wait(counters, ${Counter.event}, event, pause()) === 'timed-out') {
-      if (Atomics.load(counters, ${Counter.event}) !== event) break;
-      const session = new Session();
-      session.connectToMainThread();
-      let timer;
-      await new Promise((done) => {
-        timer = setTimeout(done, 200);
-        sample(session, done);
-      });
-      clearTimeout(timer);
-      session.disconnect();
-    }
-  }
-})();
-`;
+const sharedCounter = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
 
 export class Sampler {
-  private readonly counters = new Int32Array(new SharedArrayBuffer(8));
+  private readonly event = sharedCounter();
   private events = 0;
   private take: (() => void) | undefined = undefined;
 
@@ -62,14 +33,19 @@ export class Sampler {
   constructor() {
     if (!hasInspector()) return;
     const { Worker, threadId } = builtIn('node:worker_threads');
-    const { counters } = this;
+    const ready = sharedCounter();
     try {
-      const options = { eval: true, execArgv: [], env: {} };
       // Jest loads an engine for each test file, which replaces the function of the previous one.
       Object.defineProperty(realProcess(), Symbol.for(KEY), { value: () => this.take?.(), configurable: true });
-      const workerData = { counters, threadId, expression: `process[Symbol.for('${KEY}')]()` };
-      new Worker(WORKER, { ...options, workerData }).on('error', () => {}).unref();
-      Atomics.wait(counters, Counter.ready, 0, START_MS);
+      const workerData: SamplerData = {
+        event: this.event,
+        ready,
+        threadId,
+        expression: `process[Symbol.for('${KEY}')]()`,
+      };
+      const worker = new Worker(threadEntry('sim/run/hangs/sampler-thread'), { execArgv: [], env: {}, workerData });
+      worker.on('error', () => {}).unref();
+      Atomics.wait(ready, 0, 0, START_MS);
     } catch {
       // Node's permission model forbids threads. A hang is then reported without its line.
     }
@@ -79,13 +55,13 @@ export class Sampler {
   begin(take: () => void): void {
     const wasIdle = this.take === undefined;
     this.take = take;
-    Atomics.store(this.counters, Counter.event, (this.events = (this.events & 0xfff_ffff) + 1));
-    if (wasIdle) Atomics.notify(this.counters, Counter.event);
+    Atomics.store(this.event, 0, (this.events = (this.events & 0xfff_ffff) + 1));
+    if (wasIdle) Atomics.notify(this.event, 0);
   }
 
   stop(): void {
     this.take = undefined;
-    Atomics.store(this.counters, Counter.event, 0);
+    Atomics.store(this.event, 0, 0);
   }
 }
 

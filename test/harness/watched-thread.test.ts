@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { expect, test } from '@jest/globals';
-import { WatchedThread } from '../../cli/host/watched-thread.ts';
+import { WatchedThread } from '../../harness/threads/watched-thread.ts';
 
 // The inspector takes a termination for the end of its own evaluation.
 const SWALLOWING = `const session = new (require('node:inspector').Session)();

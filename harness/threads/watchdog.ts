@@ -2,14 +2,13 @@
  * The watchdog for worker tasks. A worker sends a heartbeat before each run. If none arrives for too long, or the
  * worker dies, the task fails and reports which schedule was in progress, and with which faults.
  */
+// A test that calls `runFile` may have fake timers in the place of the global ones.
+import { clearInterval, setInterval } from 'node:timers';
 import type { Activity } from '../../programs/os/base/activity.ts';
 import { durationText } from '../../sim/base/time.ts';
 import { faultJson } from '../../sim/faults/core/fault-json.ts';
 import type { Fault, SearchOutcome } from '../../sim/index.ts';
-import { optionName } from '../../harness/host/option-names.ts';
-import { CALLER } from './caller.ts';
-import { Exit, ExitCode } from './exit-codes.ts';
-import { isDebugged } from '../../harness/host/debugger.ts';
+import { isDebugged } from '../host/debugger.ts';
 
 type ScheduleJson = SearchOutcome['schedule'];
 
@@ -213,21 +212,6 @@ export class LostWorker extends Error {
   /** Whether the run exceeded its timeout although its code still yielded, or would have been preempted. */
   get isSlow(): boolean {
     return this.code === 'timeout' || this.code === 'busy-goroutine';
-  }
-
-  /** Returns the error of a command that needed this run of `scenario`. */
-  toExit(scenario?: string): Exit {
-    const message = `${scenario === undefined ? '' : `${scenario}: `}the run ${this.message}`;
-    if (!this.isSlow) return new Exit(ExitCode.usage, message);
-    return new Exit(ExitCode.undecided, message + this.advice);
-  }
-
-  /** Continues the message of a slow run. */
-  get advice(): string {
-    if (!this.isSlow) return '';
-    return this.code === 'busy-goroutine'
-      ? '; Orrery cannot preempt its loop, so make it block or call runtime.Gosched()'
-      : `; use ${optionName(CALLER, 'timeout')} to allow more time`;
   }
 
   /** Returns the loss for a goroutine that never yields. It is no finding, because Linux would run the others. */

@@ -2,7 +2,7 @@
 import type { Worker } from 'node:worker_threads';
 import { locate } from './thread-location.ts';
 import { Heartbeat, LostWorker, watch, type TimeoutSource } from './watchdog.ts';
-import { secretVariables } from '../../harness/load/secrets.ts';
+import { secretVariables } from '../load/secrets.ts';
 
 const DEATHS = { 'process-exit': 'ended its process', 'out-of-memory': 'used up the memory of its worker' };
 
@@ -56,11 +56,14 @@ export class WatchedThread {
     const pulse = this.#pulse;
     pulse.reset();
     this.#variables ??= secretVariables();
+    this.#worker.ref();
     this.#worker.postMessage({ task, buffer: pulse.buffer, variables: this.#variables });
     if (busy.add(pulse).size === 1) process.on('exit', haltAll);
     const stop = watch(pulse, timeout, (lost) => this.#settle?.(lost));
     const response = await new Promise<Response | Error>((resolve) => (this.#settle = resolve));
     let lost = stop();
+    // An idle thread does not keep the process alive.
+    if (!this.isDead) this.#worker.unref();
     if (busy.delete(pulse) && busy.size === 0) process.off('exit', haltAll);
     if (lost !== undefined && !this.isDead) {
       if (response instanceof LostWorker && !pulse.halt(HALT_MS)) {
