@@ -9,8 +9,18 @@
  * Events scheduled for the current instant go into a FIFO ring instead. An event that was scheduled for this instant
  * before the clock reached it is in the heap or window, and has a smaller sequence number. Those events therefore run
  * first, and the ring follows.
+ *
+ * Invariants:
+ * 1. The clock never goes back. No event is added for an earlier time, and `pop` takes the earliest.
+ * 2. Sequence numbers only rise, so no two events compare as equal.
+ * 3. A pending event has one slot, and one entry in the heap, the run, the ring or the window.
+ * 4. A cancelled event frees its slot at once. Its entry can stay. `stale` counts such entries, except those in
+ *    the window's buckets, which are dropped when their bucket opens.
+ * 5. A handle names one event. It is not valid for a later event in the same slot.
+ *
+ * `add` asserts the first, and `assertInvariants` the third and the fourth.
  */
-import { AssertionError } from '../base/assert.ts';
+import { assert, AssertionError } from '../base/assert.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
 import { NEVER } from '../base/time.ts';
@@ -352,6 +362,15 @@ export class EventQueue {
         slots.payloadOf(slot),
       );
     }
+  }
+
+  /** This takes constant time. */
+  assertInvariants(): void {
+    const { heap, run, ring, window } = this;
+    const least = heap.size + run.left + ring.size + window.farSize;
+    const most = least - window.farSize + window.size;
+    const count = this.slots.size + this.stale;
+    assert(count >= least && count <= most, `the queue has ${least} to ${most} entries for ${count} events`);
   }
 
   /** Cancels every pending event. The clock and the sequence numbers are unchanged. */

@@ -1,4 +1,12 @@
-/** One simulation: it builds the world, plays the faults and the events, and evaluates the checks. */
+/**
+ * One simulation: it builds the world, plays the faults and the events, and evaluates the checks.
+ *
+ * Invariants:
+ * 1. The result depends only on the plan. Each simulation builds its own world, and cleans it up even after an error.
+ * 2. Every check has begun before the first node boots, so none misses an event.
+ * 3. A check holds only if the run has reached its end. After an exception, it is violated or undecided.
+ * 4. A result or an error leaves this file with its secrets masked.
+ */
 import { declaredLength, runLength } from '../base/run-seed.ts';
 import { ConfigError } from '../base/errors.ts';
 import { guarded } from '../base/guarded.ts';
@@ -110,9 +118,13 @@ function buildAndPlay(plan: Plan, world: World, setup: Setup): Simulation {
   const { scenario, options, resolved: known } = plan;
   const { params, end, duration, limits, trace, directed, run } = setup;
   const { redraw } = options;
+
+  // Build the world.
   world.freedoms.duration = declaredLength(options.seed, end);
   const built = guarded('build', () => scenario.build({ world, params, duration }));
   const context = { ...(built as object), params, duration };
+
+  // Plan the faults. Those that wait for a step need a pilot run first.
   const ownFaults = (): readonly Fault[] => guarded('faults', () => scenario.faults(context));
   const planned = known?.faults ?? schedule(options.faults ?? ownFaults());
   if (known === undefined && planned.some(isStatedByStep)) return { plan, world, stated: planned };
@@ -123,16 +135,16 @@ function buildAndPlay(plan: Plan, world: World, setup: Setup): Simulation {
   const origin = originOf(planned, options, ownFaults);
   const injector = new Injector(world, injectable(planned));
   const healed = healedAt(planned, end);
-  const declared = validateChecks(
-    guarded('checks', () => scenario.checks(context)),
-    `scenario ${scenario.name}: checks`,
-  );
+
+  // Begin the checks and the audits.
+  const given = guarded('checks', () => scenario.checks(context));
+  const declared = validateChecks(given, `scenario ${scenario.name}: checks`);
   const recovery = new RequiredRecovery(scenario, world, checksUnder(declared, world.conditions), healed, end);
   const checks = applicableChecks(recovery.checks, planned.length > 0);
   const steady = guarded('steadyState', () => scenario.steadyState?.(context));
   varyTiming(world, options, declared);
-  const isAsStated =
-    !world.isScreening && world.skippedReruns === undefined && (planned.length === 0 || origin.hasOwnFaults());
+  const isComplete = !world.isScreening && world.skippedReruns === undefined;
+  const isAsStated = isComplete && (planned.length === 0 || origin.hasOwnFaults());
   const rules = steadyStateRules(steady, isAsStated ? world.exceptions : undefined);
   const board = new CheckRunner(world, spanOf(planned, end, options.owedFrom), checks, rules);
   const audits = guarded('audits', () =>
@@ -141,17 +153,17 @@ function buildAndPlay(plan: Plan, world: World, setup: Setup): Simulation {
       .map((audit) => audit.begin(board.view)),
   );
   const readers = new HistoryReaders(world, board.view);
-  if (options.history === 'auto' && !isInspected && checks.every(({ needsHistory }) => needsHistory === false))
-    world.history.allowDropping();
+  const isHistoryRead = isInspected || checks.some(({ needsHistory }) => needsHistory !== false);
+  if (options.history === 'auto' && !isHistoryRead) world.history.allowDropping();
+
+  // Play the events.
   if (redraw !== undefined) world.at(redraw.at, { fire: () => world.redraw(redraw.salt) });
   world.finalChecks = board;
-  const { engine, thrown } = play(world, injector, {
-    end,
-    limits,
-    directed,
-    withholds: options.operations !== undefined,
-    guard: hangGuardOf(world, { scenario, seed: options.seed, params, limits }),
-  });
+  const withholds = options.operations !== undefined;
+  const guard = hangGuardOf(world, { scenario, seed: options.seed, params, limits });
+  const { engine, thrown } = play(world, injector, { end, limits, directed, withholds, guard });
+
+  // Evaluate the run, or the part of it before an exception.
   const order = directed?.order;
   const played = { params, planned, injector, healed, recovery, readers, ...origin, engine, order, trace };
   const ended = { ...played, audits, declared, checks, board, known, run };
@@ -173,6 +185,8 @@ interface Ended extends Omit<Finished, 'faults' | 'verdicts' | 'notApplicable'> 
 /** Finishes the checks of a run, and returns its result. */
 export function evaluate(scenario: Scenario, world: World, options: RunOptions, ended: Ended): RunResult {
   const { planned, injector, recovery, readers, isBaseline, engine, declared, checks, board, known, run } = ended;
+
+  // Finish the checks.
   world.history.close();
   world.guards.host?.end();
   const requests = readers.totals();
@@ -180,6 +194,8 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const withoutFaults = (): FaultlessRun | undefined => baselineRun(scenario, options, planned.length > 0, run);
   const evaluated = board.finish(faults, withoutFaults);
   const asserted = assertionsIn(world);
+
+  // Apply the rules that can change a verdict. Some of them repeat the run.
   const finished = { scenario, params: ended.params, checks, faults: planned, end: engine.reached };
   const rerun = rerunOf({ ...finished, healedAt: board.view.healedAt }, options, run);
   const isListed = hasListedFaults(scenario, options, ended.hasOwnFaults);
@@ -207,6 +223,8 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     const expected = 'a call of world.node or asyncNodes, because the checks have nothing to observe';
     throw new ConfigError(`scenario ${scenario.name}: build`, 'a world without nodes', expected);
   }
+
+  // Find the gaps in the evidence of a pass.
   const notApplicable = [...skippedChecks(declared, applicable), ...asserted.unmet, ...unobservedIn(world)];
   // Only a search has a review. Its own run examines the fields for all its schedules.
   const examines = options.reruns !== false && (isListed || scenario.review === undefined);
@@ -216,10 +234,13 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
     ...evidenceGaps({ ...evidence, rerun: examines ? rerun : undefined }, verdicts),
     ...recovery.diagnostics(verdicts, { ...evidence, readers, rerun }),
   ];
+
+  // Assemble the result.
   const concluded = { ...ended, faults, notApplicable, verdicts, diagnostics };
   const result = conclude(scenario, world, options, concluded);
   const warned = withActorWarnings(result, world);
-  return world.isScreening && showsNoText(warned) ? warned : (world.mask?.(warned) ?? warned);
+  if (world.isScreening && showsNoText(warned)) return warned;
+  return world.mask?.(warned) ?? warned;
 }
 
 /** A search takes only counts from such a result. */

@@ -4,7 +4,14 @@
  *
  * Outcomes are processed in schedule order, and so are investigations (results/findings.ts). The summary therefore depends
  * only on how many schedules ran. If a search is stopped, the outcomes after a gap are discarded.
+ *
+ * Invariants:
+ * 1. Each index is handed out at most once, and each batch comes back once.
+ * 2. The tally counts a prefix of the schedules that were handed out, without a gap.
+ * 3. A search goes from running to stopped, and from either to complete, and never back. A stopped one hands out no
+ *    schedule, and a complete one counts no further outcome.
  */
+import { assert } from '../base/assert.ts';
 import { secondaryChecks } from '../run/required-recovery.ts';
 import type { KnownSummary } from './known/known-finding.ts';
 import type { TriagedOutcome } from './known/triage.ts';
@@ -122,6 +129,7 @@ export class Coordinator {
 
   /** Takes the outcomes of a batch, or of its beginning, and returns the schedules that can now be processed. */
   addBatch(outcomes: readonly TriagedOutcome[]): readonly ProcessedSchedule[] {
+    assert(this.batches > 0, 'a batch has come back that was not handed out');
     this.batches--;
     for (const outcome of outcomes) this.arrived.set(outcome.index, outcome);
     const processed: ProcessedSchedule[] = [];
@@ -132,7 +140,8 @@ export class Coordinator {
       this.tally.add(outcome);
       const failed = this.findings.add(outcome);
       if (failed !== undefined) this.addFailure(failed, this.tally.schedules);
-      if (this.isAtEventLimit || (this.options.stopsEarly && this.tally.schedules >= this.planned)) this.complete();
+      const hasStoppedEarly = this.options.stopsEarly && this.tally.schedules >= this.planned;
+      if (this.isAtEventLimit || hasStoppedEarly) this.complete();
       processed.push({ outcome, failed });
     }
     return processed;

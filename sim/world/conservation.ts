@@ -1,4 +1,4 @@
-/** Conservation invariants that are asserted at the end of every run. */
+/** Asserts the invariants of the world that need a pass over its parts. Every run ends with that. */
 import { assert } from '../base/assert.ts';
 import { SimulationError } from '../base/errors.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
@@ -11,11 +11,12 @@ import type { World } from './world.ts';
  * Asserts three invariants. Messages: sent + duplicated = delivered + dropped + in flight, where messages in flight are
  * counted one by one. CPU work: Little's law holds exactly for each CPU. Requests: each actor's `conservation` rule
  * holds.
- * @throws AssertionError if messages or CPU work are not conserved, or the links are inconsistent.
+ * @throws AssertionError if messages or CPU work are not conserved, or the queue, a link or a node is inconsistent.
  * @throws SimulationError if an actor's own rule is broken.
  */
 export function assertConserved(world: World, { counters }: MetricsJson): void {
   const { network } = world;
+  world.queue.assertInvariants();
   const scattered = countInFlight(world);
   assert(
     scattered === network.inFlight,
@@ -23,6 +24,7 @@ export function assertConserved(world: World, { counters }: MetricsJson): void {
   );
   assertLinksConsistent(network);
   for (const node of world.nodes) {
+    node.assertInvariants();
     const { cpu } = node.used;
     const over = cpu?.accounting.workOverTime;
     const of = cpu?.accounting.timeOfWork;
@@ -31,15 +33,7 @@ export function assertConserved(world: World, { counters }: MetricsJson): void {
   assertActorsConserve(world, counters);
 }
 
-/**
- * A message that waits on a link counts as in flight, so the counters cannot show that it is stuck or was overtaken. These
- * invariants hold between events:
- *
- * 1. A link holds messages only while a clog is active, because only the end of a clog releases them.
- * 2. Only a stream retransmits. A lost datagram is dropped at once.
- * 3. `mayIntercept` is true exactly while a partition or clog is active, or a stream has a backlog. Arrivals skip all three
- *    otherwise. Empty a backlog with `Network.takeBacklog`, not the link's own method, to keep this true.
- */
+/** A message that waits on a link counts as in flight, so the counters cannot show that it is stuck. See network.ts. */
 function assertLinksConsistent({ conditions, links, mayIntercept }: Network): void {
   const kinds = new Set(conditions.map(({ disturbance }) => disturbance.kind));
   for (const { from, to, law, held, backlog, retransmitting } of links) {

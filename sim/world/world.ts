@@ -3,6 +3,14 @@
  *
  * A scenario builds it (`refs`, `node`, `links`), `run` drives it, and faults change it through the lifecycle and
  * network functions. Actors never see it, and get a Context instead.
+ *
+ * Invariants:
+ * 1. A node's index is the position at which its name was reserved. Once the world has started, each name has a node.
+ * 2. An event runs the code of one node, unless it is a control event of the engine or of a fault.
+ * 3. Deferred work runs after the handler that has deferred it, in order, and before the next event. A crash of its node
+ *    cancels it.
+ * 4. The observers of a node see its state after each of its events, and never in the middle of a step.
+ * 5. Recording and screening change no event. The same inputs give the same events with or without them.
  */
 import { conditionsOf, type RunConditions } from '../base/run-seed.ts';
 import { Freedoms } from './freedoms.ts';
@@ -221,8 +229,7 @@ export class World {
     const inner = options as unknown as NodeOptions<never, never>;
     checkNodeOptions(inner, ref.id);
     const actor = options.actor as unknown as Actor<never, never>;
-    let compiled = this.compiled.get(actor);
-    if (compiled === undefined) this.compiled.set(actor, (compiled = new CompiledActor(actor, this.messages)));
+    const compiled = this.compiled.getOrInsertComputed(actor, () => new CompiledActor(actor, this.messages));
     const node = new Node(this, ref.index, ref as NodeRef, compiled, inner);
     this.nodes[ref.index] = node;
     this.network.add(node);
@@ -285,22 +292,29 @@ export class World {
     const { queue } = this;
     const { kind, node: index } = queue;
     this.dispatched++;
+
+    // Bring the observers of time up to this event, and add it to the digest.
     if (this.tracer !== undefined) this.record();
     if (this.traffic !== undefined) this.traffic.tick();
     if (this.checkTimers !== undefined) this.checkTimers.fireUntil(queue.now);
     if (!this.isScreening) this.digest.foldEvent(queue.at, kind, index, queue.a);
+
     if (kind === EventKind.control) {
       (queue.payload as Control).fire();
       if (this.deferred.length > 0) this.drain();
     } else {
+      // Give the event to its node. A wake-up of an earlier incarnation is ignored.
       const marks = this.columns.marks[index] as number;
       if (kind <= EventKind.response) arrive(this, index);
       else if ((marks & PAUSED) !== 0) this.hold(this.nodes[index] as Node);
       else if (kind === EventKind.timer) this.fireTimer(index);
       else if ((queue.payload as Op<unknown>).life === (this.nodes[index] as Node).life) this.wake();
+
+      // Show the node's new state to the checks and the trace.
       if ((marks & WATCHED) !== 0) this.notifyObservers(this.nodes[index] as Node);
       if (this.trace !== undefined) this.trace.phase(this.nodes[index] as Node, queue.currentCause);
     }
+
     if (this.steps !== undefined) this.steps.flush();
     queue.currentCause = 0;
   }

@@ -65,6 +65,7 @@ class Pair {
   /** Pops from both. If `peek` is set, it compares the first time beforehand. */
   pop(peek: boolean): void {
     const { queue } = this;
+    queue.assertInvariants();
     const first = this.sorted.shift();
     if (peek && queue.peekTime() !== (first?.at ?? NEVER)) throw new Error(`peeked ${queue.peekTime()}`);
     const popped = queue.pop();

@@ -1,6 +1,7 @@
-/** Each assertion about the disk and the network fires on a corrupted structure, and only then. */
+/** Each assertion about the queue, the nodes, the disk and the network fires on a corrupted structure, and only then. */
 import { expect, test } from '@jest/globals';
 import { assertConserved } from '../../sim/world/conservation.ts';
+import { crash, restart } from '../../sim/world/nodes/lifecycle.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 const assertion = (text) => expect.objectContaining({ name: 'AssertionError', message: expect.stringContaining(text) });
@@ -59,4 +60,40 @@ test.each([
   network.sent += sent;
   corrupt(network.link(...world.nodes), network);
   expect(finish).toThrow(assertion(text));
+});
+
+test.each([
+  ['an event without an entry in the queue', ({ queue }) => queue.slots.take(2e6, 99, 0, 9, {}), 'entries'],
+  ['a miscounted cancellation', ({ queue }) => queue.stale++, 'entries'],
+  ['a pause that has not begun', ({ nodes }) => nodes[0].pauses++, 'pauses'],
+  ['a paused node without a pause', ({ nodes }) => (nodes[0].status = 'paused'), 'pauses'],
+  ['an event that a running node holds', ({ nodes }) => nodes[0].held.push({ kind: 9 }), 'holds'],
+])('the end of a run detects %s', (_name, corrupt, text) => {
+  const world = usedWorld();
+  corrupt(world);
+  expect(() => assertConserved(world, { counters: [] })).toThrow(assertion(text));
+});
+
+test.each([
+  ['nothing', () => {}],
+  ['a timer', (node) => node.ctx.setTimer('tick', '10s'), 'timers tick'],
+  ['a flow', (node) => node.flows.add({}), 'flows'],
+])('a restart finds %s of the earlier incarnation', (_name, leave, text = undefined) => {
+  const world = newWorld();
+  const start = (_state, ctx) => ctx.setTimer('tick', '10s');
+  world.node('a', { actor: { role: 'ticker', init: () => ({}), start, timers: { tick() {} } } });
+  drive(world, 1_000);
+  const node = world.named('a');
+  crash(world, node);
+  leave(node);
+  restart(world, node);
+  const boot = expect(() => drive(world, 1_000_000));
+  if (text === undefined) boot.not.toThrow();
+  else boot.toThrow(assertion(text));
+});
+
+test('a clock that is not frozen cannot be unfrozen', () => {
+  const { clock } = usedWorld().named('a');
+  clock.freeze('wall');
+  expect(() => clock.unfreeze('monotonic')).toThrow(assertion('not frozen'));
 });

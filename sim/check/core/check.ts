@@ -1,4 +1,11 @@
-/** The interface of a check: it observes a run and returns a verdict at the end. */
+/**
+ * The interface of a check: it observes a run and returns a verdict at the end.
+ *
+ * Invariants:
+ * 1. A `Check` keeps no state between runs. `begin` creates the state of one run, before any node boots.
+ * 2. `handled` is called between steps, so it never sees a state that is half updated.
+ * 3. A check only observes. It sends no message and changes no state, so adding one changes no event of a node.
+ */
 import type { DiskView } from '../../world/disk/disk.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Fault } from '../../faults/core/fault.ts';

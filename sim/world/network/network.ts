@@ -10,6 +10,15 @@
  * (head-of-line blocking). After 15 s without progress the connection is reset: queued messages are lost, and their
  * calls fail with `reset`. Alternatively, each call can have its own connection (pooled-connections.ts).
  * Simplifications: there is no handshake or window, and acknowledgements are free.
+ *
+ * These invariants hold between events, and conservation.ts asserts the first four at the end of a run:
+ * 1. Every message that was sent or duplicated is delivered, dropped or in flight.
+ * 2. A link holds messages only while a clog is active, because only the end of a clog releases them.
+ * 3. Only a stream retransmits. A lost datagram is dropped at once.
+ * 4. `mayIntercept` is true exactly while a partition or clog is active, or a stream has a backlog. Arrivals skip all
+ *    three otherwise. Empty a backlog with `Network.takeBacklog`, not the link's own method, to keep this true.
+ * 5. The latency and the fate of a message depend on the seed, its link and its index, and on no other link's traffic.
+ *    The fast path of `send` therefore gives a message the same latency as its link's object would.
  */
 import { NEVER, type Micros } from '../../base/time.ts';
 import { KeyedRandom } from '../../random/keyed-random.ts';
@@ -58,7 +67,6 @@ function queueFor(wire: Wire, now: Micros, sizeBytes: number): Micros {
   return wire.busyUntil - now;
 }
 
-/** conservation.ts states the invariants of the counters and links, and asserts them at the end of a run. */
 export class Network {
   private readonly world: World;
   private readonly lawBetween: (from: Node, to: Node) => LinkSettings;
@@ -224,28 +232,35 @@ export class Network {
     sizeBytes: number,
     stream?: Link,
   ): void {
-    this.sent++;
     const { world } = this;
-    const { queue } = world;
+    const { queue, nodes } = world;
+
+    // Number the message within its link.
+    this.sent++;
     const row = this.table.row(from, to);
     const index = this.table.count(row);
+
+    // Report it. Its trace row is the cause of its arrival.
     const before = queue.currentCause;
     if (world.trace !== undefined)
-      queue.currentCause = world.trace.sent(world.nodes[from] as Node, world.nodes[to] as Node, kind, message, payload);
+      queue.currentCause = world.trace.sent(nodes[from] as Node, nodes[to] as Node, kind, message, payload);
     if (world.steps !== undefined) {
       world.steps.sent(from, to, kind, message, payload);
       this.onSend?.(from, to, kind, message, index);
     }
+
+    // Schedule its arrival, or hand it to a link that may hold, lose or duplicate it.
     const law = from === to || stream !== undefined ? undefined : this.directLaw(from, to, kind, index);
     if (law !== undefined || from === to) {
-      const latency =
-        law === undefined ? LOOPBACK : law.latency.sample(this.drawsOf(from, to, this.table.key(row), index));
+      let latency = LOOPBACK;
+      if (law !== undefined) latency = law.latency.sample(this.drawsOf(from, to, this.table.key(row), index));
       // A heavy-tailed latency can exceed the maximum time.
-      queue.add(Math.min(NEVER - 1, queue.now + latency), kind, to, message, from, index, payload);
+      const at = Math.min(NEVER - 1, queue.now + latency);
+      queue.add(at, kind, to, message, from, index, payload);
     } else {
-      const envelope = { kind, message, payload, sizeBytes, index, cause: queue.currentCause };
       if (stream !== undefined) this.refresh(stream);
-      this.sendOver(stream ?? this.link(world.nodes[from] as Node, world.nodes[to] as Node), envelope);
+      const link = stream ?? this.link(nodes[from] as Node, nodes[to] as Node);
+      this.sendOver(link, { kind, message, payload, sizeBytes, index, cause: queue.currentCause });
     }
     queue.currentCause = before;
   }
@@ -333,17 +348,22 @@ export class Network {
   private delay(link: Link, { sizeBytes, cause }: Envelope, index: number): Micros {
     const { law } = link;
     const now = this.world.now;
-    let bytesPerSecond = law.bytesPerSecond;
-    let queue: { busyUntil: Micros } = link;
     const from = link.from.index;
     const to = link.to.index;
+
+    // Sample the latency of the link itself.
     let latency = law.latency.sample(this.drawsOf(from, to, this.keys.first(from, to), index));
     if (law.reorder > 0) {
+      // The first two values decide whether the message is lost or duplicated.
       const fate = link.fate.at(index);
       fate.next();
       fate.next();
       if (fate.next() < law.reorder) latency += Math.floor(fate.next() * law.reorderWindow);
     }
+
+    // Apply the faults, and find the narrowest bandwidth with its queue.
+    let bytesPerSecond = law.bytesPerSecond;
+    let queue: { busyUntil: Micros } = link;
     for (const bent of link.bent) {
       const { condition, draws } = bent;
       const { disturbance } = condition;
@@ -365,6 +385,8 @@ export class Network {
         condition.effect.count++;
       }
     }
+
+    // Transmit the message after those that wait for that bandwidth.
     if (bytesPerSecond !== Infinity) {
       const start = Math.max(now, link.busyUntil, queue.busyUntil);
       queue.busyUntil = start + Math.ceil((sizeBytes * 1_000_000) / bytesPerSecond);
@@ -422,6 +444,8 @@ export class Network {
   private retransmit(link: Link): void {
     if (link.backlog.length === 0) return;
     this.refresh(link);
+
+    // Reset a connection that has made no progress for too long.
     const isStuck = this.world.now - link.stalledSince >= RESET_AFTER;
     if (this.dead.usesWeb && link.backlog.some(hasOwnLimit)) giveUpExpired(this.world, link, isStuck);
     else if (isStuck) {
@@ -431,11 +455,15 @@ export class Network {
       this.world.drain();
       return;
     }
+
+    // Wait while a clog is active, or while a later segment could arrive before these.
     if (link.holds.length > 0 || link.hasLaterSegmentInFlight()) {
       credit(link.holds);
       this.scheduleRetransmission(link);
       return;
     }
+
+    // Send the backlog in order, until a segment is lost again.
     while (link.backlog.length > 0) {
       if (!this.sendSegment(link, link.backlog[0] as Envelope, link.attempts)) {
         this.scheduleRetransmission(link);

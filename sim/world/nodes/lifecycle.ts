@@ -30,6 +30,8 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   const { spec } = node.actor;
   const { queue } = world;
   const before = queue.currentCause;
+
+  // Bring the node up.
   node.status = 'up';
   node.processStarted();
   node.reconsider();
@@ -38,6 +40,8 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   node.silence?.end();
   node.silence = undefined;
   if (world.trace !== undefined) tracePartialCrash(world, node);
+
+  // Create its state, and run its first step.
   const lostState = fresh ? undefined : node.state;
   node.state = !fresh && spec.recover !== undefined ? spec.recover(node.disk, node.ctx) : spec.init(node.ctx);
   if (node.guard !== undefined) world.guards.sharedState.adopt(node);
@@ -47,6 +51,8 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   world.drain();
   world.guards.sharedState.handled(node);
   if (fresh && node.ntp !== undefined) pollNtp(world, node);
+
+  // Notify the observers.
   world.trace?.phase(node, queue.currentCause);
   if (node.watched && !fresh) for (const observer of world.observers) observer.handled(node);
   queue.currentCause = before;
@@ -97,11 +103,14 @@ export function abandonProcess(world: World, node: Node, why: string): void {
 
 /** Stops everything on a node. Returns the disk's loss, which is nothing if only the process ended. */
 function endProcess(world: World, node: Node, down: 'machine' | 'process'): DiskLoss {
+  // End the incarnation.
   const wasPaused = node.status === 'paused';
   node.status = 'crashed';
   node.life++;
   node.reconsider();
   world.trace?.at('crash', node, node.actor.spec.role, world.queue.currentCause);
+
+  // Discard what was in its memory.
   world.disarm(node);
   node.used.cpu?.reset();
   node.meters.forget();
@@ -110,6 +119,8 @@ function endProcess(world: World, node: Node, down: 'machine' | 'process'): Disk
   const loss = down === 'machine' ? disk?.crash() : disk?.abandon();
   node.signals.clear();
   node.resetPools();
+
+  // End its calls, connections and operations.
   for (const flow of node.flows.drop()) {
     const call = flow.end?.caller;
     if (call instanceof CallOp && call.callerNode !== node) hangUp(world, call, node);
@@ -120,6 +131,8 @@ function endProcess(world: World, node: Node, down: 'machine' | 'process'): Disk
   node.pauses = 0;
   node.pauseEffects.length = 0;
   abandonOperations(world, node);
+
+  // Notify the observers.
   world.trace?.phase(node, world.queue.currentCause);
   if (node.watched) for (const observer of world.observers) observer.handled(node);
   return loss ?? ALL_LOST;
@@ -158,6 +171,7 @@ export function restart(world: World, node: Node): boolean {
   world.after(node.bootTime, {
     fire: () => {
       if (node.life !== life || node.status !== 'restarting') return;
+      node.assertInvariants();
       world.queue.currentCause = cause;
       boot(world, node, false);
     },

@@ -5,7 +5,13 @@
  * The *wall* clock adds an offset, which operators, faults and NTP can step and NTP can slew. With oscillator rate r =
  * 1 + drift: monotonic(t) = ∫ r dt, and wall(t) = offset + steps + ∫ (r + slew) dt. A frozen clock has rate 0. Actors
  * never see true time. Readings are integer microseconds.
+ *
+ * Invariants:
+ * 1. The monotonic clock never goes back, because its rate is never negative and nothing steps it.
+ * 2. A change of rate changes no reading at that instant.
+ * 3. Each `unfreeze` ends one earlier `freeze`, and a clock runs again after the last.
  */
+import { assert } from '../../base/assert.ts';
 import { parseOffset, type Duration, type Micros } from '../../base/time.ts';
 import { credit, type Effect } from '../effect.ts';
 
@@ -76,8 +82,9 @@ export class NodeClock {
   readonly wallEffects: Effect[] = [];
   readonly monotonicEffects: Effect[] = [];
   /**
-   * The node, which is notified when the rate of timers changes, and of a reading under a fault. V8 allocates a function literal that is assigned to a
-   * field in the old generation, so a callback would keep the world of a finished run alive until a full collection.
+   * The node, which is notified when the rate of timers changes, and of a reading under a fault. V8 allocates a
+   * function literal that is assigned to a field in the old generation, so a callback would keep the world of a
+   * finished run alive until a full collection.
    */
   owner: { rateChanged(oldRate: number, newRate: number): void; readWrongClock(): void } | undefined = undefined;
   /**
@@ -93,13 +100,14 @@ export class NodeClock {
     this.virtual = virtual;
     this.ownDrift = options.driftPpm ?? 0;
     this.drift = this.ownDrift / 1_000_000;
-    this.monotonicSegment = new Segment(0, 1 + this.drift);
-    const offset = parseOffset(options.offset ?? 0, 'clock.offset');
-    this.wallSegment = new Segment(offset, 1 + this.drift);
     const rate = 1 + this.drift;
+    const offset = parseOffset(options.offset ?? 0, 'clock.offset');
+    this.monotonicSegment = new Segment(0, rate);
+    this.wallSegment = new Segment(offset, rate);
     this.start = { at: 0, monotonic: 0, wall: offset };
+    this.turns = kept ? [] : undefined;
     // The clock is created lazily, possibly long after the start, so the first entry is for time 0.
-    this.turns = kept ? (offset === 0 && rate === 1 ? [] : [[0, 0, offset, rate, rate]]) : undefined;
+    if (offset !== 0 || rate !== 1) this.turns?.push([0, 0, offset, rate, rate]);
   }
 
   /** The local monotonic time, in µs. */
@@ -207,6 +215,7 @@ export class NodeClock {
   unfreeze(face: ClockFace): void {
     if (face === 'wall') this.wallFrozen--;
     else this.monotonicFrozen--;
+    assert(this.wallFrozen >= 0 && this.monotonicFrozen >= 0, `the ${face} clock is not frozen`);
     this.turn();
   }
 
@@ -214,8 +223,9 @@ export class NodeClock {
     const now = this.virtual.now;
     const oldRate = this.monotonicSegment.rate;
     const newRate = this.monotonicFrozen > 0 ? 0 : Math.max(0, 1 + this.drift);
+    const wallRate = this.wallFrozen > 0 ? 0 : Math.max(0, 1 + this.drift + this.slew);
     this.monotonicSegment.turn(now, newRate);
-    this.wallSegment.turn(now, this.wallFrozen > 0 ? 0 : Math.max(0, 1 + this.drift + this.slew));
+    this.wallSegment.turn(now, wallRate);
     this.keepTurn();
     if (newRate !== oldRate) this.owner?.rateChanged(oldRate, newRate);
   }

@@ -4,8 +4,21 @@
  * A crash loses all volatile state: the actor's state, timers, flows and CPU queue. A restart takes the boot time and
  * then recovers from disk. A paused node, as in a long GC pause or a frozen virtual machine, runs nothing. Its messages
  * and timers are held until it resumes.
+ *
+ * The status changes only in lifecycle.ts:
+ *
+ *     up ⇄ paused                         `pause` and `resume`
+ *     up, paused, restarting → crashed    `crash`, which starts the next incarnation
+ *     crashed → restarting → up           `restart`, and `boot` after the boot time
+ *     any status → gone                   `destroy`, which crashes the node first
+ *
+ * These invariants hold between events. They are asserted before each restart, and at the end of a run:
+ * 1. A node that is down has no flow and no armed timer. Nothing of an earlier incarnation can therefore run, and an
+ *    event that carries an earlier `life` is ignored.
+ * 2. A node is paused exactly while it counts a pause, and only then does it hold events.
  */
 import type { EventHandle } from '../../kernel/event-queue.ts';
+import { assert, AssertionError } from '../../base/assert.ts';
 import { SimulationError } from '../../base/errors.ts';
 import { hint } from '../../base/nearest.ts';
 import type { Micros } from '../../base/time.ts';
@@ -447,8 +460,20 @@ export class Node {
     this.world.columns.mark(this.index, NOT_PROMPT, !this.prompt);
   }
 
+  assertInvariants(): void {
+    const { id, status, pauses, held, flows, world } = this;
+    const isPaused = status === 'paused';
+    if (isPaused !== pauses > 0) throw new AssertionError(`${id} is ${status}, but counts ${pauses} pauses`);
+    if (!isPaused && held.length > 0) throw new AssertionError(`${id} is ${status}, but holds ${held.length} events`);
+    if (status === 'up' || isPaused) return;
+    assert(flows.count === 0, `${id} is ${status}, but has ${flows.count} flows`);
+    const armed = this.actor.timerNames.filter((_, number) => world.timerArmed(this, number));
+    assert(armed.length === 0, `${id} is ${status}, but has the timers ${armed.join(', ')}`);
+  }
+
   processStarted(): void {
-    if (this.processes++ > 0) this.clock.restart();
+    if (this.processes > 0) this.clock.restart();
+    this.processes++;
     this.hasExited = false;
     this.awaitsRestart = false;
     this.isStopping = false;
