@@ -16,9 +16,6 @@ updates:
       # The types are those of the supported Node.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
-      # A linked Orrery loads this copy, and Jest cannot load version 5 by default. The package tests install version 5.
-      - dependency-name: fast-check
-        update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions
     directory: /

@@ -112,7 +112,7 @@ const POSTGRES: Preset = {
   ],
 };
 
-const NO_SYNC_MODE = 'The product has no `sync` mode, so `sync` means `semi-sync`, with a warning.';
+const NO_SYNC_MODE = 'The product has no `sync` mode, so `sync` means `semi-sync`, and leaves the run undecided.';
 
 const MYSQL: Preset = {
   name: 'mysql',

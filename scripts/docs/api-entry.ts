@@ -81,7 +81,7 @@ function parameterOf(file: SourceFile, node: Node): Parameter {
   const isOptions =
     (target.type === 'ObjectPattern' && !DATA.test(typeText)) ||
     /Options\b|^(Timed|Instant|ScenarioSpec|ProjectConfig)/.test(typeText) ||
-    /^(options|given|fault)$/.test(nameOf(target));
+    (/^(options|given|fault)$/.test(nameOf(target)) && typeText !== 'Fault');
   const name =
     target.type === 'RestElement' ? `...${nameOf(target.argument)}` : isOptions ? 'options' : nameOf(target) || 'value';
   const isOptional = node.type === 'AssignmentPattern' || ('optional' in target && target.optional === true);

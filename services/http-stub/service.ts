@@ -12,7 +12,7 @@ import { Stub } from './stub.ts';
 export interface HttpStubOptions extends EndpointOptions {
   /**
    * The response for each route, such as `GET /v1/charges/{id}`. A `*` matches anything, and the most specific route
-   * applies. Any other request gets a 404 and a warning.
+   * applies. Any other request gets a 404, and leaves the run undecided.
    * @defaultValue `{}`
    */
   readonly responses?: Readonly<Record<string, HttpStubResponse>>;

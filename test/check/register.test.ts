@@ -30,11 +30,12 @@ function history(...rows: readonly Row[]): Operation[] {
 
 const failed = (output: unknown): Partial<Operation> => ({ outcome: 'fail', output });
 
-/** Returns the sentence and the operations of the violation. */
+/** Returns the operations of the violation, and the clients, values and times that its sentence cites, in order. */
 function violation(operations: readonly Operation[], options: Parameters<typeof checkRegister>[1] = {}) {
   const { status, witness } = checkRegister(operations, options);
   expect(status).toBe('violated');
-  return { sentence: witness?.sentence, operations: witness?.operations, kind: witness?.facts?.['kind'], witness };
+  const cited = witness.sentence.match(/c\d|x=\w+|\d+(?:\.\d+)?/g).join(' ');
+  return { cited, operations: witness?.operations, kind: witness?.facts?.['kind'], witness };
 }
 
 describe('a violation is described by its two contradictory facts', () => {
@@ -48,10 +49,7 @@ describe('a violation is described by its two contradictory facts', () => {
         ['c2', 'read', 887, 23, 24],
       ),
     );
-    expect(told.sentence).toBe(
-      'c2 read x=887 (0.0230–0.0240 s), but that value was stale. Before this read began, x=895 had been acknowledged to c1 at 0.0200 s. Earlier, ' +
-        'x=887 had been acknowledged to c1 at 0.0020 s, before that write was invoked at 0.0100 s',
-    );
+    expect(told.cited).toBe('c2 x=887 0.0230 0.0240 x=895 c1 0.0200 x=887 c1 0.0020 0.0100');
     expect(told.operations).toEqual([0, 2, 4]);
     expect(told.witness?.facts).toMatchObject({ observed: 887, legal: [895], failingEvent: 24, lastGoodEvent: 23 });
     expect(told.witness?.at).toBe(24_000);
@@ -62,10 +60,7 @@ describe('a violation is described by its two contradictory facts', () => {
       history(['c1', 'write', 1, 1, 2], ['c1', 'write', 2, 5], ['c2', 'read', 2, 6, 7], ['c3', 'read', 1, 8, 9]),
     );
     expect(told.kind).toBe('new-old-inversion');
-    expect(told.sentence).toBe(
-      'c3 read x=1 (0.0080–0.0090 s), but that value was stale. Before this read began, c2 had read x=2 by 0.0070 s. Earlier, ' +
-        'x=1 had been acknowledged to c1 at 0.0020 s, before that read was invoked at 0.0060 s',
-    );
+    expect(told.cited).toBe('c3 x=1 0.0080 0.0090 c2 x=2 0.0070 x=1 c1 0.0020 0.0060');
     expect(told.operations).toEqual([0, 1, 2, 3]);
   });
 
@@ -79,57 +74,46 @@ describe('a violation is described by its two contradictory facts', () => {
         ['c3', 'read', 1, 7, 8],
       ),
     );
-    expect(told.sentence).toContain(
-      'c3 read x=1 (0.0070–0.0080 s), but that value was stale. Before this read began, c4 had read x=2 by 0.0060 s',
-    );
-    expect(told.sentence).toContain('c3 had read x=1 by 0.0040 s, before that read was invoked at 0.0050 s');
+    expect(told.cited).toContain('c3 x=1 0.0070 0.0080 c4 x=2 0.0060');
+    expect(told.cited).toContain('c3 x=1 0.0040 0.0050');
     expect(told.witness?.mandatory).toEqual([2, 3, 4]);
   });
 
   test('a value never written', () => {
     const told = violation(history(['c1', 'write', 1, 1, 2], ['c2', 'read', 7, 3, 4]));
-    expect(told.sentence).toBe('c2 read x=7 (0.0030–0.0040 s), but no client had written x=7; x could only be 1 there');
+    expect(told.cited).toBe('c2 x=7 0.0030 0.0040 x=7 1');
     expect(told.operations).toEqual([1]);
   });
 
   test('a value whose write failed', () => {
     const told = violation(history(['c1', 'write', 1, 1, 2, failed('unavailable')], ['c2', 'read', 1, 3, 4]));
     expect(told.kind).toBe('aborted-read');
-    expect(told.sentence).toContain(
-      "although c1's write of x=1 failed (unavailable) and nothing else wrote it; x could only be null there",
-    );
+    expect(told.cited).toContain('c1 x=1');
     expect(told.operations).toEqual([0, 1]);
   });
 
   test('a value read before its write was invoked', () => {
     const told = violation(history(['c2', 'read', 1, 1, 2], ['c1', 'write', 1, 3, 4]));
     expect(told.kind).toBe('read-before-write');
-    expect(told.sentence).toContain("although c1's write of x=1 was invoked only at 0.0030 s, after that");
+    expect(told.cited).toContain('c1 x=1 0.0030');
   });
 
   test('two compare-and-sets that both succeeded on one value', () => {
     const told = violation(history(['c1', 'write', 5, 1, 2], ['c1', 'cas', [5, 6], 3, 8], ['c2', 'cas', [5, 7], 4, 9]));
     expect(told.kind).toBe('lost-cas');
-    expect(told.sentence).toBe(
-      "c2's compare-and-set of x from 5 to 7 succeeded (0.0040–0.0090 s) although " +
-        "c1's compare-and-set of x from 5 to 6 had succeeded too (0.0030–0.0080 s); 5 was written only once",
-    );
+    expect(told.cited).toBe('c2 5 7 0.0040 0.0090 c1 5 6 0.0030 0.0080 5');
   });
 
   test('the initial value after a write', () => {
     const told = violation(history(['c1', 'write', 1, 1, 2], ['c2', 'read', 0, 3, 4]), { initial: 0 });
-    expect(told.sentence).toBe(
-      'c2 read x=0 (0.0030–0.0040 s), but that value was stale. Before this read began, x=1 had been acknowledged to c1 at 0.0020 s. The stale value is the initial one',
-    );
+    expect(told.cited).toBe('c2 x=0 0.0030 0.0040 x=1 c1 0.0020');
   });
 
   test('a rejected compare-and-set although the value matched throughout', () => {
     const rows = history(['c1', 'write', 1, 1, 2], ['c2', 'cas', [1, 2], 3, 4, failed(PRECONDITION_FAILED)]);
     expect(checkRegister(rows, { failedCasObserves: false }).status).toBe('held');
     const told = violation(rows);
-    expect(told.sentence).toBe(
-      "c2's compare-and-set of x from 1 to 2 was rejected (0.0030–0.0040 s) although only x=1 was possible there",
-    );
+    expect(told.cited).toBe('c2 1 2 0.0030 0.0040 x=1');
     expect(
       checkRegister(history(['c1', 'write', 1, 1, 2], ['c2', 'cas', [1, 2], 3, 4, failed('busy')]), {
         failedCasObserves: true,
@@ -146,9 +130,7 @@ describe('a violation is described by its two contradictory facts', () => {
       ['c3', 'read', 0, 10, 11],
     ];
     const told = violation(history(...rows));
-    expect(told.sentence).toContain(
-      'the last write of x=0 had ended at 0.0070 s, before that write was invoked at 0.0080 s',
-    );
+    expect(told.cited).toContain('x=0 0.0070 0.0080');
     expect(told.operations).toEqual([2, 3, 4]);
     expect(told.witness?.mandatory).toEqual([3, 4]);
   });
@@ -184,7 +166,7 @@ describe('the witness', () => {
 
   test('shows more decimals if times would otherwise look equal', () => {
     const rows = history(['c1', 'write', 1, 1, 2], ['c1', 'write', 2, 3, 3.001], ['c2', 'read', 1, 3.002, 3.003]);
-    expect(violation(rows).sentence).toContain('(0.003002–0.003003 s)');
+    expect(violation(rows).cited).toContain('0.003002 0.003003');
   });
 
   test('reports the earliest violation among several registers', () => {

@@ -54,8 +54,8 @@ const TROUBLES = {
   stuck: 'if (ctx.random.next() < 0.0003) for (;;);',
   endless: 'if (beats > 20_000) for (;;);',
   hoards: 'if (ctx.random.next() < 0.0003) for (const all = []; ; ) all.push(new Array(1000).fill(beats))',
-  // This count is only reached by a worker that repeats schedules after the search.
-  hangs: 'if (beats > 700) spin(5_000)',
+  // Without a failure, only the determinism check records a run.
+  hangs: 'if (world.keepsTrace) spin(5_000)',
   // The first run of a worker takes longer than the grace period of an interrupted search. It uses no CPU.
   sleeps: 'if (beats === 1) sleep(13_000)',
   // Every run takes 0.6 s.
@@ -176,7 +176,6 @@ describe('a search', () => {
   test('writes a repro whose replay times out and names the scenario @slow', async () => {
     await attempt(['run', join(folder, 'sound.ts'), '--faults', CRASH, '--out', join(folder, 'replayed')]);
     const replayed = join(folder, 'replayed', 'last.repro.json');
-    // Only a main thread can inspect its workers, and tests run in threads.
     const args = ['replay', replayed, '--scenario', 'unbuilt.ts', '--timeout', '1s'];
     const { status: code, stderr: err } = runOrrery(args, { cwd: folder, env });
     expect(code).toBe(2);

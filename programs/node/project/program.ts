@@ -17,7 +17,7 @@ import { copiesFrom, mounted, type Placing, type Start } from './mounted.ts';
 
 export interface StartOptions {
   /**
-   * The program's entry file, in JavaScript or TypeScript: a path relative to the scenario file, or a URL. It can be an
+   * The program's entry file, in JavaScript or TypeScript: a URL, or a path relative to the file that imports `machines`. It can be an
    * executable in `node_modules/.bin`. It can also be a Go package, or a `.wasm` file for WASI preview 1. Specify either `main` or `command`.
    */
   readonly main?: string | URL;
