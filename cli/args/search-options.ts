@@ -114,7 +114,7 @@ export const searchOptions = <T>(command: Argv<T>) =>
     .option(
       'budget',
       numberOption(
-        'Maximum runs spent on shrinking one failure; its whole analysis takes up to about twice as many. Programs need more than 30 to shrink durations and the load too',
+        'Maximum runs spent on shrinking one failure; its whole analysis can take several times as many. Programs need more than 30 to shrink durations and the load too',
         '300; 30 for expensive programs',
       ),
     )

@@ -54,5 +54,8 @@ export function nearestWith(folder: string, name: string): string | undefined {
   return found !== undefined && existsSync(join(found, name)) ? found : undefined;
 }
 
-export const toolOf = (folder: string): Tool =>
-  TOOLS.find(({ lock }) => nearestWith(folder, lock) !== undefined) ?? NPM;
+/** The nearest lock file decides. */
+export function toolOf(folder: string): Tool {
+  const nearest = findUp(folder, [...TOOLS.map(({ lock }) => lock), '.git']) ?? folder;
+  return TOOLS.find(({ lock }) => existsSync(join(nearest, lock))) ?? NPM;
+}

@@ -119,7 +119,7 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
   audits?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Audit[];
   /**
    * Describes the load, so that a check is undecided if a longer run would violate it: a backlog grows, requests keep failing, or a
-   * release has not finished. An SLO with too few requests for its target then gets a warning.
+   * release has not finished. An SLO with too few requests for its target then gets a longer run, or is undecided.
    * @defaultValue Checks judge only the time that the run covers.
    */
   steadyState?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): SteadyStateOptions;
