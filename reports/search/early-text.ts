@@ -12,7 +12,7 @@ const withBar = (lines: readonly string[], paint: Paint): string =>
 
 /** Announces the first failure of a check, with its replay command. `isVerbose` adds its seed and its message. */
 export function foundText({ finding, replayCommand }: FindingEntry, paint: Paint, isVerbose: boolean): string {
-  const title = `${paint.bad('✗ found')} ${paint.strong(printable(headingText(finding)))}`;
+  const title = `${paint.bad('✗ found a failure:')} ${paint.strong(printable(headingText(finding)))}`;
   if (!isVerbose) return withBar([`${title}  ${paint.dim(printable(replayCommand))}`], paint);
   const faults =
     finding.faultsUnknown || finding.schedule.length === 0 ? '' : `  with ${counted(finding.schedule.length, 'fault')}`;
