@@ -33,8 +33,9 @@ const shared = {
   metafile: true,
 };
 
-/** A browser cannot interrupt code, so it never calls the exports of these modules. */
+/** A browser cannot interrupt code, so it calls none of these exports but `withinTimeout`, which then has no limit. */
 const NODE_ONLY = {
+  'callback-guard.ts': 'afterInterruption, withinTimeout = (callback) => callback.call()',
   'repair.ts': 'inOwnAsyncContext, repairProcess',
   'sampler.ts': 'placeIn, returnsWhileSampled, sharedSampler',
   'timed-guard.ts': 'TimedGuard',

@@ -23,9 +23,9 @@ const FAST_WATCHDOG = `
 const { isMainThread, BroadcastChannel } = require('node:worker_threads');
 const channel = new BroadcastChannel('loop');
 if (isMainThread) {
-  const { setInterval } = globalThis;
   let watchdog;
-  globalThis.setInterval = (tick, ms) => setInterval(ms === 250 ? (watchdog = tick) : tick, ms);
+  require('node:timers').setInterval = (tick, ms) => setInterval(ms === 250 ? (watchdog = tick) : tick, ms);
+  require('node:module').syncBuiltinESMExports();
   channel.onmessage = () => { for (let i = 0; i < 3000; i++) watchdog(); };
 } else Math.announceLoop = () => channel.postMessage('');
 channel.unref();`;

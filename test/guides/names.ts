@@ -30,7 +30,7 @@ const FOREIGN = new Set(
     // Web APIs
     'WebSocket EventSource localStorage',
     // pnpm and Yarn
-    'onlyBuiltDependencies approvedGitRepositories nodeLinker node-modules',
+    'allowBuilds approvedGitRepositories nodeLinker node-modules',
     // The functions of a workload's adapter, and the parameter of `figures`
     'publish subscribe add read write release total',
     // A method that the reader adds to an object
