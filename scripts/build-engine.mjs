@@ -16,8 +16,8 @@ import { ROOT, SHORT } from './sources.mjs';
 const ASSERT = 'programs/assert/index.ts';
 /** It shares no chunk, so that it adds no file to the start of other entry points. */
 const HASHING = 'programs/os/passwords/hash-thread.ts';
-/** It runs on a thread beside a test, and needs no engine. */
 const SAMPLER = 'sim/run/hangs/sampler-thread.ts';
+/** It runs on a thread beside a test, and needs no engine. */
 const SEARCH_RELAY = 'entries/search-relay.ts';
 /** The Jest preset loads it before each test file, so it shares no chunk either. */
 const JEST_SET_UP = 'testing/jest/set-up.ts';

@@ -106,7 +106,7 @@ interface JobRequest<J extends Job> {
   readonly plan: PlanOf<J>;
   readonly group?: string;
   readonly progress?: JobContext['progress'];
-  /** Called when a thread takes the job. `nth` tells apart the scenarios of a file that have the same name. */
+  /** Called when a thread takes the job. `nth` distinguishes the scenarios of a file that have the same name. */
   readonly prepare: () => Promise<{ readonly one: SubjectOf<J>; readonly nth: number }>;
 }
 

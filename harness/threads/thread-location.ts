@@ -41,7 +41,9 @@ async function sampleOf(threadId: number, base: string): Promise<Sample> {
   const deadline = performance.now() + MAX_WAIT_MS;
   const needed = (): number => (placeIn(sample.stack, base) === undefined ? SAMPLES.max : SAMPLES.min);
   for (let taken = 0; taken < needed() && performance.now() < deadline; taken++) {
-    const next = await evaluateInThread(threadId, `this[Symbol.for('${SAMPLE}')]()`, deadline - performance.now());
+    const evaluating = evaluateInThread(threadId, `this[Symbol.for('${SAMPLE}')]()`, deadline - performance.now());
+    // Node's permission model can forbid the inspector. The place is then unknown.
+    const next = await evaluating.catch(() => undefined);
     if ((next as Sample | undefined)?.stack !== undefined) sample = next as Sample;
     await sleep(SAMPLES.apartMs);
   }

@@ -56,12 +56,13 @@ export class ThreadPool {
     let thread: WatchedThread | undefined;
     try {
       if (this.#hasEnded) throw new Error('the pool has ended');
+      // A thread can also die while it is idle.
+      if (slot.thread?.isDead === true) slot.thread = undefined;
       thread = isFresh ? this.#add(true) : (slot.thread ??= this.#add(false));
       return await work(thread);
     } finally {
       if (isFresh) await thread?.end();
       if (thread?.isDead === true) this.#threads.delete(thread);
-      if (slot.thread?.isDead === true) slot.thread = undefined;
       // The caller sees the result before the next task starts, because it may end the pool or add an urgent task.
       if (this.#waiting.length > 0) setImmediate(() => this.#release(slot));
       else this.#release(slot);

@@ -78,6 +78,15 @@ test('a dead thread is replaced, and a fresh one serves one task', async () => {
   expect(threads.map(({ isDead }) => isDead)).toEqual([true, true, false]);
 });
 
+test('a thread that has died while it was idle gets no task', async () => {
+  const { threads, started, add, finish } = poolOf(1);
+  add('a');
+  await finish('a');
+  threads[0].isDead = true;
+  add('b');
+  expect(started).toEqual(['a on 0', 'b on 1']);
+});
+
 test('the end of a pool ends its threads, and starts no waiting task', async () => {
   const { pool, threads, started, add, finish } = poolOf(1);
   add('a');

@@ -17,7 +17,7 @@
  * 3. Only a stream retransmits. A lost datagram is dropped at once.
  * 4. `mayIntercept` is true exactly while a partition or clog is active, or a stream has a backlog. Arrivals skip all
  *    three otherwise. Empty a backlog with `Network.takeBacklog`, not the link's own method, to keep this true.
- * 5. The latency and the fate of a message depend on the seed, its link and its index, and on no other link's traffic.
+ * 5. The random values of a message depend on the seed, its link and its index, and on no other link's traffic.
  *    The fast path of `send` therefore gives a message the same latency as its link's object would.
  */
 import { NEVER, type Micros } from '../../base/time.ts';
